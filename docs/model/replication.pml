@@ -260,7 +260,7 @@ inline checkLaterLeaders(b) {
     assert(!IS_LEADING(2) || seenLeaderEpoch[2] <= seenLeaderEpoch[b] || HAS_COMMITTED_BY(2, b))
 }
 
-/* ---- the controller's decisions [PartitionDraft, LeaderChoice] */
+/* ---- the controller's decisions [PartitionChangeBuilder, LeaderAndIsrSelector] */
 
 inline beginDraft() {
     oldLeader = leader;
@@ -549,7 +549,7 @@ inline commit(l) {
 
 /*
  * A process dies, and a new one registers, by which its former self is fenced and leaves what others know; it is let in,
- * says what it has lost, and begins with the metadata of that moment [BrokerRegistration, BrokerChange.unfence]. All in
+ * says what it has lost, and begins with the metadata of that moment [BrokerRegistrationHandler, BrokerFencingHandler.unfence]. All in
  * one step: a broker that is down for a while is one that does nothing for a while, and then dies.
  */
 #define MAY_RESTART(b) (MAY_DO_WITHOUT(b) && MAY_LET_IN)
@@ -767,7 +767,7 @@ inline fence(set) {
 
 /*
  * A proposal arrives: of the leader, computed from the present partition epoch, with new members that are unfenced and
- * have the broker epoch that it names [IsrChange]. Which of the members are in it is the leader's free choice, as time
+ * have the broker epoch that it names [AlterIsrHandler]. Which of the members are in it is the leader's free choice, as time
  * decides who lags. To withdraw what it proposed it proposes the present set. Accepted, it gets a fresh partition epoch
  * even where nothing changes.
  */

@@ -10,17 +10,17 @@ import { ask, live } from "./requests.js";
 const NEWEST_COUNT = 5;
 const REFRESH_MS = 15_000;
 
-/** @param {ShownRecord} letter */
+/** @param {ConsoleRecordView} letter */
 const idOf = ({ partition, offset }) => `${partition}@${offset}`;
 
-/** A link to the record that died. @param {ShownDeath | null} death */
+/** A link to the record that died. @param {DeadLetterDetails | null} death */
 function origin(death) {
   if (!death?.topic || !death.partition || !death.offset) return "";
   const { topic, partition, offset } = death;
   return link(`${topic}-${partition}@${offset}`, "records", { topic, partition, from: offset });
 }
 
-/** The line below a dead letter in a list of records. @param {ShownRecord} letter @param {ShownDeath} death */
+/** The line below a dead letter in a list of records. @param {ConsoleRecordView} letter @param {DeadLetterDetails} death */
 export function deathLine(letter, death) {
   const reason = el("span", { class: "reason", title: death.reason }, death.reason || "No reason was given.");
   if (death.queue === null) return el("div", {}, reason);
@@ -30,7 +30,7 @@ export function deathLine(letter, death) {
   return el("div", {}, box, reason, el("span", { class: "faint" }, origin(death), " died in ", queue, attempts));
 }
 
-/** @param {string} topic that has the letters @param {ShownRecord[]} letters @returns {Action} */
+/** @param {string} topic that has the letters @param {ConsoleRecordView[]} letters @returns {Action} */
 export const redriveLetters = (topic, letters) => ({
   label: `Redrive ${letters.length} chosen`,
   confirm: "Redrive",
@@ -60,7 +60,7 @@ export const redriveLetters = (topic, letters) => ({
 /** The newest dead letters of a queue. @param {string} queue @param {string} topic @param {AbortSignal} left */
 export function newestLetters(queue, topic, left) {
   const search = { topic, header: `__dlq.errors.group=${queue}` };
-  /** @param {ShownRecord} letter */
+  /** @param {ConsoleRecordView} letter */
   const redrive = (letter) =>
     action({
       ...redriveLetters(topic, [letter]),

@@ -4,13 +4,13 @@ import { bytesOf } from "./decoders.js";
 import { el } from "./elements.js";
 import { ask } from "./requests.js";
 
-/** @param {ShownRecord} record */
+/** @param {ConsoleRecordView} record */
 function isCut({ key, value, headers, headerCount }) {
   const parts = [key, value, ...headers.flatMap((header) => [header.key, header.value])];
   return headerCount > headers.length || parts.some((part) => part?.isCut);
 }
 
-/** The list has only the start of long records. @param {string} topic @param {ShownRecord} record */
+/** The list has only the start of long records. @param {string} topic @param {ConsoleRecordView} record */
 export async function inFull(topic, record) {
   if (!isCut(record) && !record.key?.schema?.isCut && !record.value?.schema?.isCut) return record;
   const place = { topic, partition: String(record.partition), from: String(record.offset), alone: "true" };
@@ -19,7 +19,7 @@ export async function inFull(topic, record) {
   return found;
 }
 
-/** A record as `lograft consume --output json` prints it. @param {string} topic @param {ShownRecord} listed */
+/** A record as `lograft consume --output json` prints it. @param {string} topic @param {ConsoleRecordView} listed */
 export async function jsonLine(topic, listed) {
   const record = await inFull(topic, listed);
   const { partition, offset, timestampMs } = record;
@@ -37,7 +37,7 @@ function part(name, shown) {
   return { [`${name}Base64`]: btoa(Array.from(bytesOf(shown), (byte) => String.fromCharCode(byte)).join("")) };
 }
 
-/** In the order of the log, so that producing the file keeps that order. @param {string} topic @param {ShownRecord[]} records */
+/** In the order of the log, so that producing the file keeps that order. @param {string} topic @param {ConsoleRecordView[]} records */
 export async function download(topic, records) {
   const lines = [];
   for (const record of records.toSorted((one, other) => one.partition - other.partition || one.offset - other.offset)) {

@@ -61,7 +61,7 @@ export function visible(text) {
   );
 }
 
-/** The order in which records are listed. @param {ShownRecord} one @param {ShownRecord} other */
+/** The order in which records are listed. @param {ConsoleRecordView} one @param {ConsoleRecordView} other */
 export function newestFirst(one, other) {
   return other.timestampMs - one.timestampMs || other.offset - one.offset;
 }

@@ -18,7 +18,7 @@ function inLine({ tag, line }) {
   return el("code", {}, tag ? el("span", { class: "tag" }, tag) : "", tag ? " " : "", line());
 }
 
-/** @param {ShownRecord} record @param {Params} params the topic, and the decoders `keyAs` and `valueAs` */
+/** @param {ConsoleRecordView} record @param {Params} params the topic, and the decoders `keyAs` and `valueAs` */
 export function recordRows(record, params) {
   const opener = el("button", { type: "button", "aria-expanded": "false" }, time(record.timestampMs));
   const summary = el(
@@ -44,12 +44,12 @@ export function recordRows(record, params) {
   return rows;
 }
 
-/** @param {ShownRecord} listed @param {Params} params */
+/** @param {ConsoleRecordView} listed @param {Params} params */
 function opened(listed, params) {
   const failure = el("div");
   const place = el("div");
   const { topic } = params;
-  /** @param {ShownRecord} record */
+  /** @param {ConsoleRecordView} record */
   const show = (record) =>
     place.replaceChildren(
       el(
@@ -109,7 +109,7 @@ function section(name, shown, decoder, failure) {
   return el("section", { "aria-label": name }, el("header", {}, el("h3", {}, name), about, ...tools), body);
 }
 
-/** @param {ShownRecord} record */
+/** @param {ConsoleRecordView} record */
 function headers(record) {
   if (record.headerCount === 0) return "";
   const list = el("dl", { class: "content" });

@@ -13,7 +13,7 @@ const SEARCH_MS_MAX = 30_000;
 const SEARCH_BYTES_MAX = 1e9;
 
 export class Scan {
-  /** @type {{ record: ShownRecord, element: HTMLElement }[]} the newest first */
+  /** @type {{ record: ConsoleRecordView, element: HTMLElement }[]} the newest first */
   #rows = [];
   /** @type {Answers["records"] | null} */
   #first = null;

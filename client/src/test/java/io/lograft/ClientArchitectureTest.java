@@ -207,7 +207,7 @@ final class ClientArchitectureTest {
     @ArchTest
     static final ArchRule MICROMETER_IS_OPTIONAL = noClasses()
             .that()
-            .haveNameNotMatching(".*[.](LograftMetrics|MeterObserver).*")
+            .haveNameNotMatching(".*[.](LograftMetrics|MicrometerClientObserver).*")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.micrometer..");

@@ -1,17 +1,17 @@
 package io.lograft.bench;
 
-import io.lograft.bench.cases.CaseCatalog;
-import io.lograft.bench.cluster.BrokerSetup;
-import io.lograft.bench.cluster.Workbench;
+import io.lograft.bench.cases.BenchCaseCatalog;
+import io.lograft.bench.cluster.BenchClusterSpec;
+import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.report.BenchDocsWriter;
+import io.lograft.bench.report.BenchResultFile;
 import io.lograft.bench.report.BenchResults;
 import io.lograft.bench.report.BenchSample;
-import io.lograft.bench.report.ManualPages;
-import io.lograft.bench.report.ResultFile;
-import io.lograft.bench.report.ResultTables;
+import io.lograft.bench.report.BenchTableFormatter;
 import io.lograft.bench.run.BenchCase;
+import io.lograft.bench.run.BenchCaseRunner;
 import io.lograft.bench.run.BenchOptions;
-import io.lograft.bench.run.CaseRunner;
-import io.lograft.bench.run.Contender;
+import io.lograft.bench.run.BenchmarkedSystem;
 import io.lograft.client.Lograft;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -36,7 +36,7 @@ public final class BenchMain {
     private BenchMain() {}
 
     public static void main(String[] arguments) throws Exception {
-        String subject = arguments.length == 0 ? CaseCatalog.DEFAULT : arguments[0];
+        String subject = arguments.length == 0 ? BenchCaseCatalog.DEFAULT : arguments[0];
         int status = 0;
         try {
             if (subject.equals("report")) {
@@ -53,15 +53,15 @@ public final class BenchMain {
 
     private static void report(List<Path> files) throws IOException {
         List<BenchSample> samples = List.of();
-        for (Path file : files.isEmpty() ? List.of(HOME.resolve(ManualPages.RESULTS)) : files) {
-            samples = new BenchResults(samples).updatedBy(new ResultFile(file).read());
+        for (Path file : files.isEmpty() ? List.of(HOME.resolve(BenchDocsWriter.RESULTS)) : files) {
+            samples = new BenchResults(samples).updatedBy(new BenchResultFile(file).read());
         }
-        ManualPages.write(HOME, samples);
+        BenchDocsWriter.write(HOME, samples);
     }
 
     /** Runs the cases, and returns whether all succeeded. */
     private static boolean measure(String subject, BenchOptions options) throws Exception {
-        CaseCatalog catalog = new CaseCatalog(options);
+        BenchCaseCatalog catalog = new BenchCaseCatalog(options);
         List<BenchCase> cases = options.select(Stream.of(subject.split(",", -1))
                 .flatMap(each -> catalog.of(each).stream())
                 .toList());
@@ -70,31 +70,31 @@ public final class BenchMain {
                 .toAbsolutePath();
         String name = subject + "-"
                 + DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now(ZoneOffset.UTC));
-        Workbench workbench = new Workbench(HOME, directory, name.replace(',', '+'));
+        BenchEnvironment workbench = new BenchEnvironment(HOME, directory, name.replace(',', '+'));
         Runtime.getRuntime().addShutdownHook(new Thread(workbench::close));
         // A missing tool shows now, and not in the middle of the run.
-        if (cases.stream().anyMatch(each -> each.contenders().contains(Contender.KAFKA))) {
+        if (cases.stream().anyMatch(each -> each.contenders().contains(BenchmarkedSystem.KAFKA))) {
             workbench.kafkaHome();
         }
-        if (cases.stream().anyMatch(each -> each.shape().hardware() == BrokerSetup.Hardware.CLOUD)) {
+        if (cases.stream().anyMatch(each -> each.shape().hardware() == BenchClusterSpec.Hardware.CLOUD)) {
             workbench.slowDiskLibrary();
         }
         Path path = directory.resolve(name + ".tsv");
-        ResultFile results = new ResultFile(path);
+        BenchResultFile results = new BenchResultFile(path);
         results.append(List.of(BenchSample.note(describe(workbench) + (options.isStandard() ? "" : UNFIT))));
         System.err.println("The results go to " + path);
 
-        boolean isDefaultRun = subject.equals(CaseCatalog.DEFAULT) && options.isWhole();
-        new CaseRunner(workbench, options, results).run(cases, isDefaultRun && !options.has("RUNS"));
+        boolean isDefaultRun = subject.equals(BenchCaseCatalog.DEFAULT) && options.isFullRun();
+        new BenchCaseRunner(workbench, options, results).run(cases, isDefaultRun && !options.has("RUNS"));
 
         List<BenchSample> samples = results.read();
         BenchResults all = new BenchResults(samples);
-        System.out.println(ResultTables.table(all, all.cases("")));
+        System.out.println(BenchTableFormatter.table(all, all.cases("")));
         if (isDefaultRun) {
-            ManualPages.write(HOME, samples);
-        } else if (subject.equals(CaseCatalog.DEFAULT) && options.isStandard()) {
-            System.err.println(
-                    "To put these cases into the manual, run: bench/run report " + ManualPages.RESULTS + " " + path);
+            BenchDocsWriter.write(HOME, samples);
+        } else if (subject.equals(BenchCaseCatalog.DEFAULT) && options.isStandard()) {
+            System.err.println("To put these cases into the manual, run: bench/run report " + BenchDocsWriter.RESULTS
+                    + " " + path);
         }
         for (String failed : all.failedCases()) {
             System.err.printf(
@@ -104,7 +104,7 @@ public final class BenchMain {
         return all.failedCases().isEmpty();
     }
 
-    private static String describe(Workbench workbench) throws IOException {
+    private static String describe(BenchEnvironment workbench) throws IOException {
         return "Measured on %s with Lograft %s and Kafka %s, on %d cores with JDK %d. Kafka's client has version %s."
                 .formatted(
                         LocalDate.now(ZoneOffset.UTC),

@@ -17,23 +17,23 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * The global options and output streams of a CLI command, and its way to connect to the cluster.
  *
- * @param choice selects the cluster
- * @param given credentials that override those in {@link #security}
+ * @param connection selects the cluster
+ * @param credentialsOverride credentials that override those in {@link #security}
  * @param format the output format
  * @param tool overrides the format when the command runs as one of Kafka's tools
  * @param out for results
  * @param err for progress, notes and errors
- * @param end lets the command finish its work when a signal ends the process
+ * @param gracefulExit lets the command finish its work when a signal ends the process
  * @param beforeConnecting prints notes about the cluster and the credentials
  */
 public record CliContext(
-        ClusterChoice choice,
-        Optional<Credentials> given,
+        ConnectionResolver connection,
+        Optional<Credentials> credentialsOverride,
         OutputFormat format,
-        ToolFormat tool,
-        ResultStream out,
+        KafkaToolOutputFormat tool,
+        CommandOutputStream out,
         PrintStream err,
-        GracefulExit end,
+        GracefulExit gracefulExit,
         Consumer<CliContext> beforeConnecting) {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -45,22 +45,22 @@ public record CliContext(
 
     /** Returns the bootstrap brokers, as {@code HOST:PORT,…}. */
     public String bootstrap() {
-        return choice.bootstrap();
+        return connection.bootstrap();
     }
 
     /** The directory of the client's files, for a secure cluster. */
     public Optional<Path> security() {
-        return choice.security();
+        return connection.security();
     }
 
     /** The process's environment variables. */
     public Map<String, String> environment() {
-        return choice.environment();
+        return connection.environment();
     }
 
     /** Whether the command line names a cluster, by an address or a profile. */
     public boolean namesCluster() {
-        return choice.bootstrapOption().or(choice::profileOption).isPresent();
+        return connection.bootstrapOption().or(connection::profileOption).isPresent();
     }
 
     /** Connects to the cluster. The caller closes the client. Throws CliFailure with USAGE for a malformed address. */
@@ -84,13 +84,13 @@ public record CliContext(
      * Adds the options that select this cluster, if any are needed, to a command line that begins with {@code lograft}.
      */
     public String againstThisCluster(String command) {
-        return "lograft" + choice.options() + command.substring("lograft".length());
+        return "lograft" + connection.options() + command.substring("lograft".length());
     }
 
     /** Returns the credentials, normally from {@code --security} or the profile. Every way to connect calls this. */
     public Credentials credentials() {
         Credentials credentials =
-                given.or(() -> security().map(Credentials::of)).orElseGet(Credentials::none);
+                credentialsOverride.or(() -> security().map(Credentials::of)).orElseGet(Credentials::none);
         beforeConnecting.accept(this);
         return credentials;
     }
@@ -135,19 +135,19 @@ public record CliContext(
 
     /**
      * Returns whether the output is JSON. Only commands that stream records or print through the broker's code need
-     * this; the others print a {@link Result}.
+     * this; the others print a {@link CommandResult}.
      */
     public boolean isJson() {
         return format == OutputFormat.JSON;
     }
 
     /** Returns the stream for prompts and progress: stdout, or stderr if the output is JSON. */
-    public PrintStream forPeople() {
+    public PrintStream messageStream() {
         return isJson() ? err : out;
     }
 
     /** Shows a result in the form that was asked for. */
-    public void print(Result result) {
+    public void print(CommandResult result) {
         tool.results().ifPresentOrElse(printer -> printer.accept(result), () -> format.print(result, out));
         result.afterwards().run();
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * apart from the shutdown hook.
  */
 public final class GracefulExit implements AutoCloseable {
-    private static final Duration LAST_WORDS = Duration.ofSeconds(3);
+    private static final Duration FINAL_OUTPUT_TIMEOUT = Duration.ofSeconds(3);
 
     private final CountDownLatch isOver = new CountDownLatch(1);
     private Thread hook;
@@ -18,16 +18,16 @@ public final class GracefulExit implements AutoCloseable {
      * Sets the reaction to a signal.
      *
      * @param stop makes the command come to its end
-     * @param patience how long that may take
+     * @param timeout how long that may take
      * @param giveUp makes the command end without waiting any longer
      */
-    public void onSignal(Runnable stop, Duration patience, Runnable giveUp) {
+    public void onSignal(Runnable stop, Duration timeout, Runnable giveUp) {
         hook = new Thread(
                 () -> {
                     stop.run();
-                    if (!isOverWithin(patience)) {
+                    if (!isOverWithin(timeout)) {
                         giveUp.run();
-                        isOverWithin(LAST_WORDS);
+                        isOverWithin(FINAL_OUTPUT_TIMEOUT);
                     }
                 },
                 "orderly end");

@@ -1,6 +1,6 @@
 package io.lograft.cli;
 
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
 import io.lograft.cli.consume.ConsumeCommand;
@@ -8,24 +8,24 @@ import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.kubernetes.KubernetesCommand;
-import io.lograft.cli.local.LocalCommand;
+import io.lograft.cli.local.LocalClusterCommand;
 import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.metadata.MetadataQuorumCommand;
-import io.lograft.cli.migration.KafkaCommand;
+import io.lograft.cli.migration.KafkaMigrationCommand;
 import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.produce.ProduceCommand;
-import io.lograft.cli.profile.ConnectionNotes;
-import io.lograft.cli.profile.ProfileCommand;
-import io.lograft.cli.profile.ProfileStore;
+import io.lograft.cli.profile.CliConnectionNoticePrinter;
+import io.lograft.cli.profile.ConnectionProfileCommand;
+import io.lograft.cli.profile.ConnectionProfileStore;
 import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
-import io.lograft.cli.remote.StorageCommand;
+import io.lograft.cli.remote.RemoteStorageCommand;
 import io.lograft.cli.schema.SchemaCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
-import io.lograft.cli.table.TableCommand;
-import io.lograft.cli.table.TableEngine;
+import io.lograft.cli.table.IcebergJobRunner;
+import io.lograft.cli.table.IcebergTableCommand;
 import io.lograft.cli.topic.TopicCommand;
 import io.lograft.cli.transaction.TransactionCommand;
 import io.lograft.client.Acks;
@@ -62,7 +62,7 @@ import picocli.CommandLine.TypeConversionException;
  * The entry point of the {@code lograft} CLI. The exit status is 0 for success, 1 for failure (with one line
  * {@code error: CODE: why} on stderr), and 2 for a usage error.
  *
- * <p>Most commands extend {@link ClusterVerb} and return a {@link Result}. The others implement
+ * <p>Most commands extend {@link ConnectedCommand} and return a {@link CommandResult}. The others implement
  * {@code Callable<Integer>} and use {@link CliContext#of}.
  */
 @Command(
@@ -116,16 +116,16 @@ public final class Main implements Callable<Integer> {
     private CommandSpec spec;
 
     private final Map<String, String> environment;
-    private final ResultStream out;
+    private final CommandOutputStream out;
     private final PrintStream err;
     private final GracefulExit end;
-    private final ConnectionNotes notes = new ConnectionNotes();
+    private final CliConnectionNoticePrinter notes = new CliConnectionNoticePrinter();
     private Optional<Credentials> credentials = Optional.empty();
-    private ToolFormat tool = ToolFormat.NONE;
+    private KafkaToolOutputFormat tool = KafkaToolOutputFormat.NONE;
     private Optional<CliFailure> printedFailure = Optional.empty();
-    private TableEngine tables = TableEngine.MISSING;
+    private IcebergJobRunner tables = IcebergJobRunner.MISSING;
 
-    Main(Map<String, String> environment, ResultStream out, PrintStream err, GracefulExit end) {
+    Main(Map<String, String> environment, CommandOutputStream out, PrintStream err, GracefulExit end) {
         this.environment = environment;
         this.out = out;
         this.err = err;
@@ -144,18 +144,18 @@ public final class Main implements Callable<Integer> {
         nouns.put("client", ClientCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);
-        nouns.put("table", TableCommand::new);
-        nouns.put("storage", StorageCommand::new);
+        nouns.put("table", IcebergTableCommand::new);
+        nouns.put("storage", RemoteStorageCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
         nouns.put("metadata", MetadataQuorumCommand::new);
         nouns.put("broker", BrokerCommand::new);
         nouns.put("security", SecurityCommand::new);
-        nouns.put("profile", ProfileCommand::new);
-        nouns.put("local", LocalCommand::new);
+        nouns.put("profile", ConnectionProfileCommand::new);
+        nouns.put("local", LocalClusterCommand::new);
         nouns.put("log", LogCommand::new);
         nouns.put("debug", DebugCommand::new);
-        nouns.put("kafka", KafkaCommand::new);
+        nouns.put("kafka", KafkaMigrationCommand::new);
         nouns.put("kubernetes", KubernetesCommand::new);
         nouns.put("quickstart", QuickstartCommand::new);
         nouns.put("perf", PerfCommand::new);
@@ -164,17 +164,17 @@ public final class Main implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
-        runAndExit(args, TableEngine.MISSING);
+        runAndExit(args, IcebergJobRunner.MISSING);
     }
 
     /** Runs the command line and exits the JVM. The calling main class supplies the engine for {@code table run}. */
-    public static void runAndExit(String[] args, TableEngine tables) {
+    public static void runAndExit(String[] args, IcebergJobRunner tables) {
         ProcessLocale.useEnglish();
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
-        KafkaOptions.applyToCommand(System.getenv());
+        KafkaOptsVariable.applyToCommand(System.getenv());
         int status;
         try (GracefulExit end = new GracefulExit()) {
-            Main main = new Main(System.getenv(), ResultStream.standard(), new TextStream(err), end);
+            Main main = new Main(System.getenv(), CommandOutputStream.standard(), new EscapingPrintStream(err), end);
             main.tables = tables;
             status = main.execute(args);
         }
@@ -182,13 +182,13 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Returns the table engine of this process. */
-    public static TableEngine tablesOf(CommandSpec command) {
+    public static IcebergJobRunner tablesOf(CommandSpec command) {
         return ((Main) command.root().userObject()).tables;
     }
 
     /** Runs one command line and returns its exit status; never exits the JVM. */
     public static int run(String[] args, Map<String, String> environment, OutputStream out, PrintStream err) {
-        return run(args, environment, ResultStream.to(out), err);
+        return run(args, environment, CommandOutputStream.to(out), err);
     }
 
     /**
@@ -200,8 +200,8 @@ public final class Main implements Callable<Integer> {
             String[] args,
             Map<String, String> environment,
             Credentials credentials,
-            ToolFormat tool,
-            ResultStream out,
+            KafkaToolOutputFormat tool,
+            CommandOutputStream out,
             PrintStream err) {
         return runNested(args, environment, credentials, tool, out, err).status();
     }
@@ -214,11 +214,11 @@ public final class Main implements Callable<Integer> {
             String[] args,
             Map<String, String> environment,
             Credentials credentials,
-            ToolFormat tool,
-            ResultStream out,
+            KafkaToolOutputFormat tool,
+            CommandOutputStream out,
             PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
-            Main main = new Main(environment, out, new TextStream(err), end);
+            Main main = new Main(environment, out, new EscapingPrintStream(err), end);
             main.credentials = Optional.of(credentials);
             main.tool = tool;
             int status = main.execute(args);
@@ -226,9 +226,9 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private static int run(String[] args, Map<String, String> environment, ResultStream out, PrintStream err) {
+    private static int run(String[] args, Map<String, String> environment, CommandOutputStream out, PrintStream err) {
         try (GracefulExit end = new GracefulExit()) {
-            return new Main(environment, out, new TextStream(err), end).execute(args);
+            return new Main(environment, out, new EscapingPrintStream(err), end).execute(args);
         }
     }
 
@@ -240,7 +240,7 @@ public final class Main implements Callable<Integer> {
         commandLine.setExecutionExceptionHandler((e, line, parsed) -> onFailure(e));
         int status = commandLine.execute(words(args, commandLine));
         try {
-            out.deliver();
+            out.flushChecked();
         } catch (CliFailure e) {
             // A command that failed has reported its own cause, which may be this one.
             status = status == DONE ? onFailure(e) : status;
@@ -294,7 +294,7 @@ public final class Main implements Callable<Integer> {
      * Prepares the arguments for picocli, which reads {@code @FILE} as an argument file and unescapes {@code @@TEXT}.
      */
     private static String[] words(String[] args, CommandLine commandLine) {
-        String[] words = FamiliarNames.translate(asked(args), commandLine.getCommandSpec());
+        String[] words = KafkaOptionAliases.translate(rewriteHelp(args), commandLine.getCommandSpec());
         boolean isForProgram = false;
         for (int i = 0; i < words.length && commandLine.isExpandAtFiles(); i++) {
             // The words of a worker's command, such as curl's "@body.json", are that program's own.
@@ -310,7 +310,7 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Rewrites {@code help topic create} to {@code topic create --help}. */
-    private static String[] asked(String[] args) {
+    private static String[] rewriteHelp(String[] args) {
         if (args.length == 0 || !args[0].equals("help")) {
             return args;
         }
@@ -328,19 +328,19 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Returns the bootstrap brokers for a Kafka tool whose command line names none. */
-    public static String usualBootstrap(Map<String, String> environment) {
-        if (ClusterChoice.profileVariable(environment).isPresent()) {
+    public static String defaultBootstrap(Map<String, String> environment) {
+        if (ConnectionResolver.profileVariable(environment).isPresent()) {
             throw new CliFailure(
                     CliFailure.USAGE, "Kafka's commands do not read LOGRAFT_PROFILE; pass --bootstrap-server");
         }
-        return ClusterChoice.bootstrapVariable(environment).orElse(ClusterChoice.USUAL_BOOTSTRAP);
+        return ConnectionResolver.bootstrapVariable(environment).orElse(ConnectionResolver.DEFAULT_BOOTSTRAP);
     }
 
     CliContext context() {
         // Kafka's tools bring their own credentials, which are not for the cluster of a profile.
-        ProfileStore profiles = new ProfileStore(credentials.isPresent() ? Map.of() : environment);
-        ClusterChoice choice = new ClusterChoice(
-                Optional.ofNullable(bootstrap).or(() -> credentials.map(ofTool -> usualBootstrap(environment))),
+        ConnectionProfileStore profiles = new ConnectionProfileStore(credentials.isPresent() ? Map.of() : environment);
+        ConnectionResolver choice = new ConnectionResolver(
+                Optional.ofNullable(bootstrap).or(() -> credentials.map(ofTool -> defaultBootstrap(environment))),
                 Optional.ofNullable(security),
                 Optional.ofNullable(profile),
                 environment,
@@ -353,12 +353,12 @@ public final class Main implements Callable<Integer> {
                 out,
                 err,
                 end,
-                context -> notes.tell(context, spec.commandLine().getParseResult()));
+                context -> notes.printOnce(context, spec.commandLine().getParseResult()));
     }
 
     private static int onWrongUsage(ParameterException e, String[] args) {
         CommandLine line = e.getCommandLine();
-        line.getErr().println("error: USAGE: " + oneLine(WrongUsage.text(e)));
+        line.getErr().println("error: USAGE: " + oneLine(UsageErrorFormatter.text(e)));
         if (e.getClass().equals(ParameterException.class)
                 && !line.getSubcommands().isEmpty()) {
             // The command is only incomplete, so its usage is printed.
@@ -380,7 +380,7 @@ public final class Main implements Callable<Integer> {
         return switch (e) {
             case CliFailure failure -> failure;
             case LograftException thrown -> advise(thrown.failure());
-            case IOException failed -> new CliFailure("STORAGE_ERROR", FileTrouble.text(failed));
+            case IOException failed -> new CliFailure("STORAGE_ERROR", FileErrorMessages.text(failed));
             case UncheckedIOException failed -> describe(failed.getCause());
             default -> new CliFailure("INTERNAL", e.toString());
         };
@@ -389,7 +389,7 @@ public final class Main implements Callable<Integer> {
     /** Words the remedy of an SDK failure for the command line. A broker's own advice names its options already. */
     private CliFailure advise(Failure failure) {
         if (isNoBrokerListening(failure)) {
-            return new CliFailure("UNAVAILABLE", context().choice().noBrokerAdvice());
+            return new CliFailure("UNAVAILABLE", context().connection().noBrokerAdvice());
         }
         if (isOtherPort(String.valueOf(failure.message()))) {
             return new CliFailure(
@@ -419,7 +419,7 @@ public final class Main implements Callable<Integer> {
     }
 
     private static String oneLine(String message) {
-        return TerminalText.escapeLine(String.valueOf(message).replaceAll("\\s*\\R\\s*", " "));
+        return TerminalEscaper.escapeLine(String.valueOf(message).replaceAll("\\s*\\R\\s*", " "));
     }
 
     /** Version from the jar's manifest. */

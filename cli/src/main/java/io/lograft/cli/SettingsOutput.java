@@ -9,8 +9,8 @@ import java.util.Map;
 public final class SettingsOutput {
     private SettingsOutput() {}
 
-    public static Table table(List<Operations.Setting> settings) {
-        Table table = new Table("SETTING", "VALUE", "SOURCE");
+    public static TextTable table(List<Operations.Setting> settings) {
+        TextTable table = new TextTable("SETTING", "VALUE", "SOURCE");
         settings.forEach(setting ->
                 table.row(setting.name(), setting.value().isEmpty() ? "-" : setting.value(), setting.source()));
         return table;

@@ -18,15 +18,15 @@ public final class Terminal {
     private Terminal() {}
 
     /** True if stderr, where progress is shown, is a terminal; false where the system does not say. */
-    public static boolean isWatched() {
+    public static boolean isStderrTerminal() {
         return isTerminal(STDERR);
     }
 
-    public static boolean isOutputWatched() {
+    public static boolean isStdoutTerminal() {
         return isTerminal(STDOUT);
     }
 
-    public static boolean isTyped() {
+    public static boolean isStdinTerminal() {
         return isTerminal(STDIN);
     }
 

@@ -1,12 +1,11 @@
 /**
  * The command line, one class per command. {@link io.lograft.cli.Main} is the entry; {@link io.lograft.cli.CliContext}
- * gives a command the cluster to talk to. A command returns a {@link io.lograft.cli.Result}, and does not know in
- * which format that is printed. No other module uses this one.
+ * gives a command the cluster to talk to. A command returns a {@link io.lograft.cli.CommandResult}, and does not know
+ * in which format that is printed. No other module uses this one.
  *
  * <p>This package has what the commands share. The commands themselves are in a package for each subject.
  *
  * <p>Commands run on the main thread, one per process. They reach a cluster only through the public SDK; their JSON
- * output has stable field names. Start-up time counts: only the noun that was asked for is built, and
- * logging is off.
+ * output has stable field names. Start-up time counts: only the noun that was asked for is built, and logging is off.
  */
 package io.lograft.cli;

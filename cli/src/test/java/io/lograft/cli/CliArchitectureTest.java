@@ -200,7 +200,7 @@ final class CliArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_ISSUER_USES_BOUNCY_CASTLE = noClasses()
             .that()
-            .doNotHaveSimpleName("Issuer")
+            .doNotHaveSimpleName("CertificateIssuer")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.bouncycastle..");

@@ -40,7 +40,7 @@ class HelpExamplesTest {
             group reset-offsets team:1 --topic orders:3 | group reset-offsets team:1 --topic orders:3
             """)
     void onePartitionIsNamedAlikeInAllCommands(String typed, String meant) {
-        assertThat(String.join(" ", FamiliarNames.translate(typed.split(" ", -1), Main.parse())))
+        assertThat(String.join(" ", KafkaOptionAliases.translate(typed.split(" ", -1), Main.parse())))
                 .isEqualTo(meant);
     }
 }

@@ -52,7 +52,8 @@ class MainTest {
 
     @Test
     void tableAlignsNumbersToTheRight() {
-        String text = new Table("NAME", "COUNT").row("a", 1).row("longer", 100).render();
+        String text =
+                new TextTable("NAME", "COUNT").row("a", 1).row("longer", 100).render();
 
         assertThat(text.lines()).containsExactly("NAME    COUNT", "a           1", "longer    100");
     }
@@ -119,7 +120,7 @@ class MainTest {
 
     @Test
     void aLongNameLeavesTheOtherRowsAlone() {
-        Table table = new Table("NAME", "COUNT")
+        TextTable table = new TextTable("NAME", "COUNT")
                 .row("a", 1)
                 .row("b", 2)
                 .row("x".repeat(200), 3)

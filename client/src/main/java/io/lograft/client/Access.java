@@ -75,9 +75,9 @@ public final class Access {
 
     /** Returns all stored entries. Password entries come without their secrets. */
     public List<AccessEntry> entries() {
-        return AccessItems.entries(
-                calls.ask(SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
-                        .getItemsList());
+        return AccessItems.entries(calls.callAndWait(
+                        SecurityServiceGrpc.getDescribeAccessMethod(), DescribeAccessRequest.getDefaultInstance())
+                .getItemsList());
     }
 
     /** Stores the entries. Each replaces any entry with the same key. */
@@ -92,7 +92,7 @@ public final class Access {
 
     /** Removes and then stores entries, in one atomic change. */
     public void alter(Collection<? extends AccessEntry> put, Collection<? extends AccessEntry> remove) {
-        calls.ask(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
+        calls.callAndWait(SecurityServiceGrpc.getAlterAccessMethod(), AccessItems.change(put, remove));
     }
 
     /**
@@ -112,9 +112,12 @@ public final class Access {
      * @param host the user's IP address; empty for that of this client
      */
     public Explanation explain(String user, Operation operation, Resource resource, String host) {
-        ExplainAccessResponse answer = explainAccess(user, operation, resource, host);
+        ExplainAccessResponse response = explainAccess(user, operation, resource, host);
         return new Explanation(
-                answer.getAllowed(), answer.getEnforced(), answer.getReason(), List.copyOf(answer.getNearMissesList()));
+                response.getAllowed(),
+                response.getEnforced(),
+                response.getReason(),
+                List.copyOf(response.getNearMissesList()));
     }
 
     /**
@@ -127,7 +130,7 @@ public final class Access {
     }
 
     private ExplainAccessResponse explainAccess(String user, Operation operation, Resource resource, String host) {
-        return calls.ask(
+        return calls.callAndWait(
                 SecurityServiceGrpc.getExplainAccessMethod(),
                 ExplainAccessRequest.newBuilder()
                         .setUser(user)
@@ -140,7 +143,8 @@ public final class Access {
     /** Returns the security state of each live broker that responds. */
     public List<Protection> protection() {
         return calls
-                .ask(SecurityServiceGrpc.getDescribeSecurityMethod(), DescribeSecurityRequest.getDefaultInstance())
+                .callAndWait(
+                        SecurityServiceGrpc.getDescribeSecurityMethod(), DescribeSecurityRequest.getDefaultInstance())
                 .getBrokersList()
                 .stream()
                 .map(broker -> new Protection(

@@ -9,7 +9,7 @@ import io.lograft.client.reassign.ReassignmentCalls;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.client.reassign.ReassignmentOutcome;
 import io.lograft.client.storage.LogDirectories;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Isolation;
@@ -45,23 +45,23 @@ public final class Admin implements QueueTopics {
     private final Session session;
     private final long timeoutMs;
     private final AdminCalls calls;
-    private final TopicCalls topics;
-    private final BrokerCalls brokers;
-    private final VoterCalls quorum;
+    private final TopicAdminCalls topics;
+    private final BrokerAdminCalls brokers;
+    private final QuorumAdminCalls quorum;
     private final Groups groups;
     private final ReassignmentCalls reassignments;
-    private final OffsetQuestions offsets;
+    private final BlockingOffsetLookup offsets;
 
     Admin(Session session, Duration timeout) {
         this.session = session;
         this.timeoutMs = timeout.toMillis();
         this.calls = new AdminCalls(session, timeoutMs);
-        this.topics = new TopicCalls(calls);
-        this.brokers = new BrokerCalls(calls);
-        this.quorum = new VoterCalls(calls);
+        this.topics = new TopicAdminCalls(calls);
+        this.brokers = new BrokerAdminCalls(calls);
+        this.quorum = new QuorumAdminCalls(calls);
         this.groups = new Groups(session, timeout);
         this.reassignments = new ReassignmentCalls(session, timeoutMs);
-        this.offsets = new OffsetQuestions(session, timeoutMs);
+        this.offsets = new BlockingOffsetLookup(session, timeoutMs);
     }
 
     /** Returns the admin API for consumer groups. */
@@ -484,12 +484,12 @@ public final class Admin implements QueueTopics {
      * {@link LograftException} with OFFSET_OUT_OF_RANGE if the log does not end at the first batch's offset.
      */
     public long appendAtOffset(TopicPartition partition, ByteBuffer batches) {
-        Calls.Reply<Long> reply =
+        ClientRpcSender.Reply<Long> reply =
                 session.transfers().append(partition, batches, timeoutMs).join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());
         }
-        return reply.answer();
+        return reply.response();
     }
 
     /**
@@ -497,7 +497,8 @@ public final class Admin implements QueueTopics {
      */
     public List<String> kafkaAddresses() {
         return calls
-                .ask(MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance())
+                .callAndWait(
+                        MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance())
                 .getBrokersList()
                 .stream()
                 .filter(broker -> !broker.getFenced())

@@ -2,7 +2,7 @@ package io.lograft.client;
 
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.RetryRule;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
@@ -23,21 +23,22 @@ final class AdminCalls {
     }
 
     /** Sends a request to any broker, and waits for the response. */
-    <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
-        return join(call(always(method, request), Function.identity()));
+    <Q, R> R callAndWait(MethodDescriptor<Q, R> method, Q request) {
+        return join(call(idempotent(method, request), Function.identity()));
     }
 
     /** Sends a removal request and waits. After a lost response, the error {@code absent} counts as success. */
     <Q, R> void remove(MethodDescriptor<Q, R> method, Q request, ErrorCode absent) {
-        join(call(once(method, request, absent), answer -> null));
+        join(call(nonIdempotent(method, request, absent), response -> null));
     }
 
     /**
-     * Builds a request for a change that fails with {@code whereDone} if repeated. The response is null if an earlier
-     * attempt has applied the change.
+     * Builds a request for a change that fails with {@code alreadyAppliedError} if repeated. The response is null if an
+     * earlier attempt has applied the change.
      */
-    static <Q, R> Calls.Question<Q, R> once(MethodDescriptor<Q, R> method, Q request, ErrorCode whereDone) {
-        return new Calls.Question<>(method, request, answer -> null, whereDone);
+    static <Q, R> ClientRpcSender.Request<Q, R> nonIdempotent(
+            MethodDescriptor<Q, R> method, Q request, ErrorCode alreadyAppliedError) {
+        return new ClientRpcSender.Request<>(method, request, response -> null, alreadyAppliedError);
     }
 
     /**
@@ -45,34 +46,34 @@ final class AdminCalls {
      * applied.
      */
     <Q, R, T> CompletableFuture<T> change(
-            MethodDescriptor<Q, R> method, Q request, Function<Calls.Reply<R>, T> decode) {
+            MethodDescriptor<Q, R> method, Q request, Function<ClientRpcSender.Reply<R>, T> decode) {
         return decoded(
                 session.calls()
-                        .anyBroker(always(method, request), timeoutMs)
-                        .thenApply(reply -> reply.map(answer -> reply)),
+                        .anyBroker(idempotent(method, request), timeoutMs)
+                        .thenApply(reply -> reply.map(response -> reply)),
                 decode);
     }
 
     /** Builds a request whose response body is not checked for errors. */
-    static <Q, R> Calls.Question<Q, R> always(MethodDescriptor<Q, R> method, Q request) {
-        return new Calls.Question<>(method, request, answer -> null);
+    static <Q, R> ClientRpcSender.Request<Q, R> idempotent(MethodDescriptor<Q, R> method, Q request) {
+        return new ClientRpcSender.Request<>(method, request, response -> null);
     }
 
-    <Q, R, T> CompletableFuture<T> call(Calls.Question<Q, R> question, Function<R, T> decode) {
-        return decoded(session.calls().anyBroker(question, timeoutMs), decode);
+    <Q, R, T> CompletableFuture<T> call(ClientRpcSender.Request<Q, R> rpc, Function<R, T> decode) {
+        return decoded(session.calls().anyBroker(rpc, timeoutMs), decode);
     }
 
     /** Sends a request that the broker may work on for up to {@code timeout}. */
     <Q, R, T> CompletableFuture<T> callLongRunning(
-            Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
+            ClientRpcSender.Request<Q, R> rpc, Duration timeout, Function<R, T> decode) {
         // The broker times out first, so that its response reports the outcome.
-        return decoded(
-                session.calls().anyBroker(question, RetryRule.LONG_CHANGE, timeout.toMillis() + timeoutMs), decode);
+        return decoded(session.calls().anyBroker(rpc, RetryRule.LONG_CHANGE, timeout.toMillis() + timeoutMs), decode);
     }
 
-    private static <R, T> CompletableFuture<T> decoded(CompletableFuture<Calls.Reply<R>> reply, Function<R, T> decode) {
+    private static <R, T> CompletableFuture<T> decoded(
+            CompletableFuture<ClientRpcSender.Reply<R>> reply, Function<R, T> decode) {
         CompletableFuture<T> done = new CompletableFuture<>();
-        Calls.onReply(reply, done, known -> AdminReplies.finish(done, known, decode));
+        ClientRpcSender.onReply(reply, done, known -> AdminReplies.finish(done, known, decode));
         return done;
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.model.AddressText;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
@@ -230,7 +230,7 @@ final class AdminReplies {
     }
 
     /** Returns the error of the first topic, or null if it succeeded. */
-    static io.lograft.model.Failure refusal(List<TopicResult> results) {
+    static io.lograft.model.Failure firstFailure(List<TopicResult> results) {
         if (results.isEmpty()) {
             return new io.lograft.model.Failure(ErrorCode.INTERNAL, "the broker sent an empty response");
         }
@@ -257,7 +257,7 @@ final class AdminReplies {
     }
 
     /** Returns the error of the first failed partition, or null if all succeeded. */
-    static io.lograft.model.Failure refusal(DeleteRecordsResponse reply) {
+    static io.lograft.model.Failure firstFailure(DeleteRecordsResponse reply) {
         for (RecordDeletionResult result : reply.getResultsList()) {
             if (result.hasFailure()) {
                 return ErrorCodes.read(result.getFailure());
@@ -275,13 +275,13 @@ final class AdminReplies {
     }
 
     /** Completes the future with the decoded response, or fails it with the reply's error. */
-    static <R, T> void finish(CompletableFuture<T> done, Calls.Reply<R> reply, Function<R, T> decode) {
+    static <R, T> void finish(CompletableFuture<T> done, ClientRpcSender.Reply<R> reply, Function<R, T> decode) {
         if (reply.failure() != null) {
             done.completeExceptionally(new LograftException(reply.failure()));
             return;
         }
         try {
-            done.complete(decode.apply(reply.answer()));
+            done.complete(decode.apply(reply.response()));
         } catch (LograftException e) {
             done.completeExceptionally(e);
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {

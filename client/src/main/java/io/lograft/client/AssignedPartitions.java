@@ -1,8 +1,8 @@
 package io.lograft.client;
 
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.SeekTarget;
+import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 final class AssignedPartitions {
     private final ConsumerRuntime runtime;
     /** Where a partition without a position starts; null if the application has to seek. */
-    private final LogEdge reset;
+    private final LogStartOrEnd reset;
 
     private final Map<TopicPartition, ConsumerPartition> assigned = new LinkedHashMap<>();
     /** Counts started partitions, so that each has its own range of generations. */
@@ -28,7 +28,7 @@ final class AssignedPartitions {
      */
     private long positionedCount;
 
-    AssignedPartitions(ConsumerRuntime runtime, LogEdge reset) {
+    AssignedPartitions(ConsumerRuntime runtime, LogStartOrEnd reset) {
         this.runtime = runtime;
         this.reset = reset;
     }
@@ -61,7 +61,7 @@ final class AssignedPartitions {
 
     /** True if the application wants only records written from now on. */
     private boolean isFromNowOn() {
-        return reset == LogEdge.LATEST;
+        return reset == LogStartOrEnd.LATEST;
     }
 
     /**
@@ -71,7 +71,11 @@ final class AssignedPartitions {
      * @param lookup called in that case; the callback that it returns receives the resolved offset, or
      *     {@link ConsumerPartition#UNKNOWN} if the application seeks first
      */
-    void begin(TopicPartition partition, CommitPoint committed, LogPlace fromNowOn, Supplier<LongConsumer> lookup) {
+    void begin(
+            TopicPartition partition,
+            OffsetCommitEntry committed,
+            SeekTarget fromNowOn,
+            Supplier<LongConsumer> lookup) {
         ConsumerPartition added = new ConsumerPartition(partition, runtime, ++startedCount << 32);
         assigned.put(partition, added);
         if (committed != null) {

@@ -44,19 +44,19 @@ public final class BalanceAdmin {
 
     /** Returns the status with all moves and blocked moves of this topic only. */
     public BalanceDescription status(String topic) {
-        return BalanceDescription.of(calls.ask(
+        return BalanceDescription.of(calls.callAndWait(
                 BalanceServiceGrpc.getDescribeBalanceMethod(),
                 DescribeBalanceRequest.newBuilder().setTopic(topic).build()));
     }
 
     /** Returns the replicas that {@link #rebalance} would assign now, without moving any. */
     public Map<TopicPartition, List<Integer>> planRebalance() {
-        return askToRebalance(RebalanceClusterRequest.newBuilder().setValidateOnly(true));
+        return sendRebalance(RebalanceClusterRequest.newBuilder().setValidateOnly(true));
     }
 
     /** Begins all moves that even out the cluster, and returns the new replicas of the partitions that change. */
     public Map<TopicPartition, List<Integer>> rebalance(long throttleBytesPerSecond) {
-        return askToRebalance(RebalanceClusterRequest.newBuilder().setThrottleBytesPerSecond(throttleBytesPerSecond));
+        return sendRebalance(RebalanceClusterRequest.newBuilder().setThrottleBytesPerSecond(throttleBytesPerSecond));
     }
 
     /**
@@ -98,7 +98,7 @@ public final class BalanceAdmin {
         retire(order(brokerId, 0).setCancels(true));
     }
 
-    private Map<TopicPartition, List<Integer>> askToRebalance(RebalanceClusterRequest.Builder request) {
+    private Map<TopicPartition, List<Integer>> sendRebalance(RebalanceClusterRequest.Builder request) {
         Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
         var reply = AdminCalls.join(
                 calls.change(BalanceServiceGrpc.getRebalanceClusterMethod(), request.build(), Function.identity()));
@@ -108,7 +108,7 @@ public final class BalanceAdmin {
                     .filter(move -> !move.isAdvice() && move.reason().equals("REBALANCE"))
                     .forEach(move -> targets.put(move.partition(), move.targetReplicas()));
         }
-        reply.answer()
+        reply.response()
                 .getTargetsList()
                 .forEach(target -> targets.put(
                         new TopicPartition(target.getTopic(), target.getPartition()),
@@ -121,7 +121,8 @@ public final class BalanceAdmin {
                 .setBrokerId(brokerId)
                 .setDurationMs(durationMs)
                 .build();
-        return calls.ask(BalanceServiceGrpc.getSetMaintenanceMethod(), request).getUntilMs();
+        return calls.callAndWait(BalanceServiceGrpc.getSetMaintenanceMethod(), request)
+                .getUntilMs();
     }
 
     private static RetireBrokerRequest.Builder order(int brokerId, long throttleBytesPerSecond) {
@@ -129,6 +130,6 @@ public final class BalanceAdmin {
     }
 
     private void retire(RetireBrokerRequest.Builder order) {
-        calls.ask(BalanceServiceGrpc.getRetireBrokerMethod(), order.build());
+        calls.callAndWait(BalanceServiceGrpc.getRetireBrokerMethod(), order.build());
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.client;
 
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.group.TopicSelection;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
@@ -52,11 +52,11 @@ public final class Consumer implements AutoCloseable {
     private final long requestTimeoutMs;
     private final Isolation isolation;
     private final ConsumerRuntime runtime;
-    private final RecordFeed feed;
-    private final OffsetQuestions questions;
+    private final ConsumerPoller feed;
+    private final BlockingOffsetLookup offsetQueries;
     private final ConsumerWarnings warnings;
     /** Null without a group. */
-    private final GroupParticipant group;
+    private final ConsumerRebalanceHandler group;
     /** Empty without a group. */
     private final String groupName;
 
@@ -80,12 +80,12 @@ public final class Consumer implements AutoCloseable {
         this.session = session;
         this.isolation = options.isolation();
         this.requestTimeoutMs = requestTimeout.toMillis();
-        LogEdge reset = switch (options.offsetReset()) {
-            case EARLIEST -> LogEdge.EARLIEST;
-            case LATEST, FROM_NOW_ON -> LogEdge.LATEST;
+        LogStartOrEnd reset = switch (options.offsetReset()) {
+            case EARLIEST -> LogStartOrEnd.EARLIEST;
+            case LATEST, FROM_NOW_ON -> LogStartOrEnd.LATEST;
             case ERROR -> null;
         };
-        LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON ? LogEdge.EARLIEST : reset;
+        LogStartOrEnd outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON ? LogStartOrEnd.EARLIEST : reset;
         this.runtime = session.consumer(new ConsumerRuntime.Settings(
                 () -> memory.prefetchBytes(options.prefetchBytes()),
                 options.partitionBytesMax(),
@@ -94,17 +94,17 @@ public final class Consumer implements AutoCloseable {
                 options.isolation(),
                 options.rack()));
         this.warnings = new ConsumerWarnings(session, runtime);
-        this.questions = new OffsetQuestions(session, requestTimeoutMs);
+        this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
         this.group = groupId == null
                 ? null
-                : new GroupParticipant(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
+                : new ConsumerRebalanceHandler(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
         if (group != null) {
             group.reportCreditBy(memory::isOutOfCredit);
         }
         this.groupName = groupId == null ? "" : groupId;
-        this.manual = new ManualAssignment(session, questions, assigned, group);
-        this.feed = new RecordFeed(runtime, options, assigned.byName(), group, new HeldBatches(memory));
+        this.manual = new ManualAssignment(session, offsetQueries, assigned, group);
+        this.feed = new ConsumerPoller(runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory));
     }
 
     /** Joins the group, which shares the partitions of these topics among its members. They need not exist yet. */
@@ -121,7 +121,7 @@ public final class Consumer implements AutoCloseable {
 
     /** Subscribes to these topics, and notifies the listener when partitions are assigned or revoked. */
     public Consumer subscribe(Collection<String> topics, RebalanceListener listener) {
-        return subscribe(TopicSelection.toTopics(topics), listener);
+        return subscribe(TopicSubscription.toTopics(topics), listener);
     }
 
     /**
@@ -136,7 +136,7 @@ public final class Consumer implements AutoCloseable {
      * Subscribes like {@link #subscribe(Pattern)}, and notifies the listener when partitions are assigned or revoked.
      */
     public Consumer subscribe(Pattern pattern, RebalanceListener listener) {
-        return subscribe(TopicSelection.toPattern(pattern.pattern()), listener);
+        return subscribe(TopicSubscription.toPattern(pattern.pattern()), listener);
     }
 
     /**
@@ -144,10 +144,10 @@ public final class Consumer implements AutoCloseable {
      * With {@link GroupProtocol#CLASSIC}, the consumer evaluates the expression itself, in Java's syntax.
      */
     public Consumer subscribe(Collection<String> topics, String expression, RebalanceListener listener) {
-        return subscribe(new TopicSelection(List.copyOf(topics), expression), listener);
+        return subscribe(new TopicSubscription(List.copyOf(topics), expression), listener);
     }
 
-    private Consumer subscribe(TopicSelection subscription, RebalanceListener listener) {
+    private Consumer subscribe(TopicSubscription subscription, RebalanceListener listener) {
         enter();
         try {
             if (!group().isSubscribed() && !assigned.byName().isEmpty()) {
@@ -182,7 +182,7 @@ public final class Consumer implements AutoCloseable {
      * topic does not exist.
      */
     public List<TopicPartition> partitionsOf(String topic) {
-        return questions.partitionsOf(topic);
+        return offsetQueries.partitionsOf(topic);
     }
 
     /**
@@ -245,15 +245,15 @@ public final class Consumer implements AutoCloseable {
 
     /** Seeks to the oldest record of these partitions, or of all assigned partitions if none are given. */
     public void seekToBeginning(TopicPartition... partitions) {
-        seekAll(partitions, LogEdge.EARLIEST);
+        seekAll(partitions, LogStartOrEnd.EARLIEST);
     }
 
     /** Seeks past the newest committed record of these partitions, or of all assigned partitions if none are given. */
     public void seekToEnd(TopicPartition... partitions) {
-        seekAll(partitions, LogEdge.LATEST);
+        seekAll(partitions, LogStartOrEnd.LATEST);
     }
 
-    private void seekAll(TopicPartition[] partitions, LogEdge end) {
+    private void seekAll(TopicPartition[] partitions, LogStartOrEnd end) {
         enter();
         try {
             for (TopicPartition partition :
@@ -275,10 +275,10 @@ public final class Consumer implements AutoCloseable {
         try {
             ConsumerPartition read = assigned.of(partition);
             if (read.position() == ConsumerPartition.UNKNOWN) {
-                if (read.pendingPlace() == null) {
+                if (read.pendingTarget() == null) {
                     throw AssignedPartitions.noPosition(partition);
                 }
-                read.settleAt(questions.find(partition, read.pendingPlace(), isolation));
+                read.resolveTo(offsetQueries.find(partition, read.pendingTarget(), isolation));
             }
             return read.position();
         } finally {
@@ -327,7 +327,7 @@ public final class Consumer implements AutoCloseable {
             observePoll(records.size(), feed.takeReadBytes(), startNs);
             return records;
         } catch (LograftException e) {
-            session.observers().tell(observer -> observer.pollFailed(groupName, e.code()));
+            session.observers().notifyEach(observer -> observer.pollFailed(groupName, e.code()));
             throw e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -354,7 +354,7 @@ public final class Consumer implements AutoCloseable {
             long before = observedLag;
             observedLag = before - 1;
         }
-        session.observers().tell(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
+        session.observers().notifyEach(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
     }
 
     OffsetGaps gaps(TopicPartition partition) {
@@ -389,7 +389,7 @@ public final class Consumer implements AutoCloseable {
 
     private void serve() {
         if (group != null) {
-            group.serve();
+            group.onPoll();
         }
         manual.beginAdded();
         warnings.check(assigned.byName().keySet(), group);
@@ -435,7 +435,7 @@ public final class Consumer implements AutoCloseable {
                 throw new IllegalStateException("a callback must not wait for the consumer that runs it");
             }
             offsets.keySet().forEach(partition -> group().checkKnown(partition));
-            Failure failure = group().send(offsets, requestTimeoutMs).join();
+            Failure failure = group().commit(offsets, requestTimeoutMs).join();
             if (failure != null) {
                 throw new LograftException(failure);
             }
@@ -456,7 +456,7 @@ public final class Consumer implements AutoCloseable {
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
         enter();
         try {
-            return group().send(offsets, requestTimeoutMs).thenAccept(failure -> {
+            return group().commit(offsets, requestTimeoutMs).thenAccept(failure -> {
                 if (failure != null) {
                     throw new LograftException(failure);
                 }
@@ -524,7 +524,7 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    private GroupParticipant group() {
+    private ConsumerRebalanceHandler group() {
         if (group == null) {
             throw new IllegalStateException("the consumer was created without a group");
         }
@@ -533,12 +533,12 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns the log start offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return questions.ends(partitions, new OffsetLookup.Earliest());
+        return offsetQueries.ends(partitions, new OffsetLookup.Earliest());
     }
 
     /** Returns the last stable offset of each partition, or its high watermark with {@link Isolation#UNCOMMITTED}. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-        return questions.ends(partitions, new OffsetLookup.Latest(isolation));
+        return offsetQueries.ends(partitions, new OffsetLookup.Latest(isolation));
     }
 
     /**
@@ -546,7 +546,7 @@ public final class Consumer implements AutoCloseable {
      * record are omitted.
      */
     public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(Map<TopicPartition, Long> timesMs) {
-        return questions.forTimes(timesMs, isolation);
+        return offsetQueries.forTimes(timesMs, isolation);
     }
 
     /**

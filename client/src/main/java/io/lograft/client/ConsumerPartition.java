@@ -1,8 +1,8 @@
 package io.lograft.client;
 
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.fetch.ReaderEvent;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.PartitionFetcherEvent;
+import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
@@ -22,7 +22,7 @@ final class ConsumerPartition {
     private final ConsumerRuntime runtime;
     private long position = UNKNOWN;
     /** The seek target that is not resolved to an offset yet; null if there is none. */
-    private LogPlace pendingPlace;
+    private SeekTarget pendingTarget;
     /** Receives the offset when the seek target is resolved. */
     private LongConsumer onPositioned = offset -> {};
 
@@ -85,12 +85,12 @@ final class ConsumerPartition {
 
     /** Returns true if the partition has neither a position nor a seek target. */
     boolean isUnpositioned() {
-        return position == UNKNOWN && pendingPlace == null;
+        return position == UNKNOWN && pendingTarget == null;
     }
 
     /** Returns the unresolved seek target, or null. */
-    LogPlace pendingPlace() {
-        return pendingPlace;
+    SeekTarget pendingTarget() {
+        return pendingTarget;
     }
 
     void seek(long offset) {
@@ -98,7 +98,7 @@ final class ConsumerPartition {
     }
 
     /** Resolves the pending seek target to this offset. */
-    void settleAt(long offset) {
+    void resolveTo(long offset) {
         LongConsumer found = onPositioned;
         onPositioned = at -> {};
         seek(offset);
@@ -108,24 +108,24 @@ final class ConsumerPartition {
     /** Resumes at an offset; the epoch is that of the last record that any member read, -1 if unknown. */
     void resumeAt(long offset, int leaderEpoch) {
         position = offset;
-        pendingPlace = null;
+        pendingTarget = null;
         failure = null;
         replaceStart(at -> {});
         lastReadEpoch = leaderEpoch;
         restart();
     }
 
-    void seek(LogEdge end) {
-        beginAt(LogPlace.at(end), offset -> {});
+    void seek(LogStartOrEnd end) {
+        beginAt(SeekTarget.at(end), offset -> {});
     }
 
     /**
      * Seeks to a target. {@code found} receives its offset on any thread, or {@link #UNKNOWN} if the application seeks
      * first.
      */
-    void beginAt(LogPlace place, LongConsumer found) {
+    void beginAt(SeekTarget place, LongConsumer found) {
         position = UNKNOWN;
-        pendingPlace = place;
+        pendingTarget = place;
         failure = null;
         replaceStart(found);
         lastReadEpoch = -1;
@@ -141,7 +141,7 @@ final class ConsumerPartition {
     /** Advances the position past records of this leader epoch that were returned or skipped. */
     void advanceTo(long offset, int leaderEpoch) {
         position = offset;
-        pendingPlace = null;
+        pendingTarget = null;
         failure = null;
         lastReadEpoch = leaderEpoch;
     }
@@ -160,7 +160,7 @@ final class ConsumerPartition {
                 return;
             }
             generation++;
-            runtime.send(partition, ReaderEvent.Pause.INSTANCE, generation);
+            runtime.send(partition, PartitionFetcherEvent.Pause.INSTANCE, generation);
         }
     }
 
@@ -176,7 +176,7 @@ final class ConsumerPartition {
     /** Drops what was fetched, and fetches nothing until {@link #restart}. */
     void interrupt() {
         generation++;
-        runtime.send(partition, ReaderEvent.Pause.INSTANCE, generation);
+        runtime.send(partition, PartitionFetcherEvent.Pause.INSTANCE, generation);
     }
 
     /** Fetches from the position on, unless the partition is paused. */
@@ -185,10 +185,10 @@ final class ConsumerPartition {
         if (isPaused || isUnpositioned()) {
             return;
         }
-        if (pendingPlace == null) {
-            runtime.send(partition, new ReaderEvent.Seek(position, lastReadEpoch), generation);
+        if (pendingTarget == null) {
+            runtime.send(partition, new PartitionFetcherEvent.Seek(position, lastReadEpoch), generation);
         } else {
-            runtime.send(partition, new ReaderEvent.SeekTo(pendingPlace), generation, onPositioned);
+            runtime.send(partition, new PartitionFetcherEvent.SeekTo(pendingTarget), generation, onPositioned);
         }
     }
 }

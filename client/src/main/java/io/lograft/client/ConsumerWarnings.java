@@ -24,7 +24,7 @@ final class ConsumerWarnings {
 
     private final Session session;
     private final ConsumerRuntime runtime;
-    private final WarningSchedule troubles = new WarningSchedule();
+    private final WarningSchedule schedule = new WarningSchedule();
     private java.util.function.Consumer<String> listener = LOG::warn;
     private long checkedNs = System.nanoTime();
 
@@ -38,28 +38,28 @@ final class ConsumerWarnings {
     }
 
     /** Issues the warnings that are due. {@code group} is null for a consumer without a group. */
-    void check(Collection<TopicPartition> assigned, GroupParticipant group) {
+    void check(Collection<TopicPartition> assigned, ConsumerRebalanceHandler group) {
         if (System.nanoTime() - checkedNs < CHECK_EVERY_NS) {
             return;
         }
         checkedNs = System.nanoTime();
-        troubles.dueWarnings(current(assigned, group), ClientLoop.nowMs()).forEach(listener);
+        schedule.dueWarnings(current(assigned, group), ClientLoop.nowMs()).forEach(listener);
     }
 
     /** Returns the text of each present problem, by its subject. */
-    Map<String, String> current(Collection<TopicPartition> assigned, GroupParticipant group) {
-        Map<String, String> wrong = new TreeMap<>();
+    Map<String, String> current(Collection<TopicPartition> assigned, ConsumerRebalanceHandler group) {
+        Map<String, String> problems = new TreeMap<>();
         session.metadata()
                 .outage()
-                .ifPresent(failure -> wrong.put("", "no broker can be reached, trying again: " + failure));
+                .ifPresent(failure -> problems.put("", "no broker can be reached, trying again: " + failure));
         ClusterView view = session.metadata().view();
         if (group != null && group.isSubscribed() && !view.isEmpty()) {
-            group.trouble()
+            group.coordinatorFailure()
                     .ifPresent(failure ->
-                            wrong.put("group", "the group's coordinator is unavailable, retrying: " + failure));
+                            problems.put("group", "the group's coordinator is unavailable, retrying: " + failure));
             for (String topic : group.subscription().topics()) {
                 if (view.topic(topic).isEmpty()) {
-                    wrong.put(
+                    problems.put(
                             topic,
                             "there is no topic '" + topic
                                     + "' for this subscription; waiting until it is created, or until an ACL allows access to it");
@@ -68,13 +68,13 @@ final class ConsumerWarnings {
         }
         for (TopicPartition partition : assigned) {
             if (hasNoLeader(view, partition)) {
-                wrong.put(partition.toString(), "partition " + partition + " has no leader; waiting for one");
+                problems.put(partition.toString(), "partition " + partition + " has no leader; waiting for one");
             }
             runtime.readFailure(partition)
-                    .ifPresent(failure -> wrong.putIfAbsent(
+                    .ifPresent(failure -> problems.putIfAbsent(
                             partition.toString(), "partition " + partition + " cannot be read, retrying: " + failure));
         }
-        return wrong;
+        return problems;
     }
 
     private static boolean hasNoLeader(ClusterView view, TopicPartition partition) {

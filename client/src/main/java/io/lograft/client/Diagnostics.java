@@ -105,7 +105,7 @@ public final class Diagnostics {
 
     /** Lists the clients of one user. Needs permission to describe the cluster. */
     public Clients clientsOf(String user) {
-        ListClientsResponse reply = calls.ask(
+        ListClientsResponse reply = calls.callAndWait(
                 DiagnosticsServiceGrpc.getListClientsMethod(),
                 ListClientsRequest.newBuilder().setUser(user).build());
         Map<Who, Client> clients = new LinkedHashMap<>();
@@ -163,7 +163,7 @@ public final class Diagnostics {
 
     private BrokerReport report(DiagnoseBrokerRequest request) {
         return AdminCalls.join(calls.callLongRunning(
-                AdminCalls.always(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod(), request),
+                AdminCalls.idempotent(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod(), request),
                 REPORT_TIME,
                 reply -> new BrokerReport(
                         reply.getBrokerId(), Map.copyOf(reply.getFilesMap()), List.copyOf(reply.getFailuresList()))));

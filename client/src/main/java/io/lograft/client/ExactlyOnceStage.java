@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.TransactionProgress;
+import io.lograft.client.core.produce.ProducerTransactionState;
 import io.lograft.model.Backoff;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -97,15 +97,15 @@ public final class ExactlyOnceStage implements AutoCloseable {
                 }
             }
             producer.sendOffsets(consumer, offsets);
-            untilAnswered(producer::commit);
+            retryUntilResolved(producer::commit);
             offsets.forEach((partition, offset) -> committed.put(partition, offset.offset()));
             return true;
         } catch (TransactionException e) {
             if (e.remedy() != TransactionException.Remedy.ABORT) {
                 throw e;
             }
-            untilAnswered(producer::abort);
-            if (!TransactionProgress.isWorthAnotherTransaction(e.code()) || abortsBefore >= ABORTS_MAX) {
+            retryUntilResolved(producer::abort);
+            if (!ProducerTransactionState.isWorthAnotherTransaction(e.code()) || abortsBefore >= ABORTS_MAX) {
                 throw e;
             }
             LOG.warn(
@@ -118,7 +118,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
         }
     }
 
-    private void untilAnswered(Runnable end) {
+    private void retryUntilResolved(Runnable end) {
         while (true) {
             try {
                 end.run();

@@ -18,7 +18,7 @@ public final class LastRecords {
 
     private final Consumer consumer;
     private final Map<TopicPartition, Long> found = new HashMap<>();
-    private final Map<TopicPartition, Stretch> open = new HashMap<>();
+    private final Map<TopicPartition, ScanRange> open = new HashMap<>();
 
     private LastRecords(Consumer consumer) {
         this.consumer = consumer;
@@ -53,23 +53,23 @@ public final class LastRecords {
         if (from == start || count <= 0) {
             consumer.pause(List.of(partition));
         } else {
-            open(partition, new Stretch(start, from, end, count));
+            open(partition, new ScanRange(start, from, end, count));
         }
     }
 
-    private void open(TopicPartition partition, Stretch stretch) {
-        open.put(partition, stretch);
-        consumer.seek(partition, stretch.from);
+    private void open(TopicPartition partition, ScanRange range) {
+        open.put(partition, range);
+        consumer.seek(partition, range.from);
     }
 
     private void read() {
         for (ConsumerRecord record : consumer.poll(POLL)) {
-            Stretch stretch = open.get(record.topicPartition());
-            if (stretch == null) {
+            ScanRange range = open.get(record.topicPartition());
+            if (range == null) {
                 // The topic has got another partition, whose records must be read again.
                 found.putIfAbsent(record.topicPartition(), record.offset());
             } else {
-                stretch.add(record.offset());
+                range.add(record.offset());
             }
         }
         for (TopicPartition partition : List.copyOf(open.keySet())) {
@@ -79,7 +79,7 @@ public final class LastRecords {
         }
     }
 
-    private void finish(TopicPartition partition, Stretch read) {
+    private void finish(TopicPartition partition, ScanRange read) {
         boolean isEnough = read.count >= read.wanted;
         found.put(partition, isEnough && !read.last.isEmpty() ? read.last.getFirst() : read.from);
         if (isEnough || read.from == read.logStart) {
@@ -88,12 +88,12 @@ public final class LastRecords {
             OffsetGaps gaps = consumer.gaps(partition);
             long from = Math.max(
                     read.logStart, gaps.before(read.from, Math.max(1, 2 * gaps.countBetween(read.from, read.until))));
-            open(partition, new Stretch(read.logStart, from, read.from, read.wanted - read.count));
+            open(partition, new ScanRange(read.logStart, from, read.from, read.wanted - read.count));
         }
     }
 
     /** The offsets that one step reads. */
-    private static final class Stretch {
+    private static final class ScanRange {
         private final long logStart;
         private final long from;
         private final long until;
@@ -103,7 +103,7 @@ public final class LastRecords {
 
         private long count;
 
-        Stretch(long logStart, long from, long until, long wanted) {
+        ScanRange(long logStart, long from, long until, long wanted) {
             this.logStart = logStart;
             this.from = from;
             this.until = until;

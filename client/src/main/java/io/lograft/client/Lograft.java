@@ -110,7 +110,7 @@ public final class Lograft implements AutoCloseable {
      */
     public void awaitMetadata() {
         checkOpen();
-        new OffsetQuestions(session, options.requestTimeout().toMillis()).awaitFirstView();
+        new BlockingOffsetLookup(session, options.requestTimeout().toMillis()).awaitFirstView();
     }
 
     /** Creates a producer with the safe defaults: idempotent, with acks from all in-sync replicas. */
@@ -160,7 +160,7 @@ public final class Lograft implements AutoCloseable {
      */
     public Map<TopicPartition, Long> lastSequences(String name, String topic) {
         checkOpen();
-        return new OffsetQuestions(session, options.requestTimeout().toMillis()).lastSequences(name, topic);
+        return new BlockingOffsetLookup(session, options.requestTimeout().toMillis()).lastSequences(name, topic);
     }
 
     /**

@@ -41,7 +41,7 @@ public final class LograftMetrics implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         cluster.observers()
                 .add(
-                        new MeterObserver(cluster, registry, tags),
+                        new MicrometerClientObserver(cluster, registry, tags),
                         e -> LOG.error("the registry failed and gets no more metrics", e));
     }
 }

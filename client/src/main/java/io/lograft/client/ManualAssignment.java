@@ -1,11 +1,11 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.SeekTarget;
+import io.lograft.client.core.group.ConsumerStartPositions;
 import io.lograft.client.core.group.GroupOffsets;
-import io.lograft.client.core.group.StartPositions;
+import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.transport.Session;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -24,26 +24,30 @@ import java.util.Set;
 final class ManualAssignment {
 
     private final Session session;
-    private final OffsetQuestions questions;
+    private final BlockingOffsetLookup offsetQueries;
     private final AssignedPartitions assigned;
     /** Null without a group. */
-    private final GroupParticipant group;
+    private final ConsumerRebalanceHandler group;
 
-    private final StartPositions startPositions = new StartPositions();
+    private final ConsumerStartPositions startPositions = new ConsumerStartPositions();
 
     /** Topics of which all partitions are read, without a group that assigns them. */
-    private Map<String, TopicId> whole = Map.of();
+    private Map<String, TopicId> wholeTopics = Map.of();
 
-    ManualAssignment(Session session, OffsetQuestions questions, AssignedPartitions assigned, GroupParticipant group) {
+    ManualAssignment(
+            Session session,
+            BlockingOffsetLookup offsetQueries,
+            AssignedPartitions assigned,
+            ConsumerRebalanceHandler group) {
         this.session = session;
-        this.questions = questions;
+        this.offsetQueries = offsetQueries;
         this.assigned = assigned;
         this.group = group;
     }
 
     void assign(Collection<TopicPartition> partitions) {
-        partitions.forEach(questions::checkExists);
-        whole = Map.of();
+        partitions.forEach(offsetQueries::checkExists);
+        wholeTopics = Map.of();
         for (TopicPartition old : List.copyOf(assigned.byName().keySet())) {
             if (!partitions.contains(old) || assigned.of(old).failure() != null) {
                 assigned.end(old);
@@ -51,25 +55,25 @@ final class ManualAssignment {
         }
         Set<TopicPartition> added = new LinkedHashSet<>(partitions);
         added.removeAll(assigned.byName().keySet());
-        GroupOffsets progress = group == null || added.isEmpty() ? GroupOffsets.NONE : group.progress(added);
+        GroupOffsets progress = group == null || added.isEmpty() ? GroupOffsets.NONE : group.fetchOffsets(added);
         added.forEach(partition -> begin(partition, progress));
     }
 
     /** Makes {@link #beginAdded} start the partitions that these topics gain, until the next {@link #assign}. */
     void follow(Collection<String> topics) {
         Map<String, TopicId> ids = new LinkedHashMap<>();
-        topics.forEach(topic -> ids.put(topic, questions.awaitTopic(topic).id()));
-        whole = ids;
+        topics.forEach(topic -> ids.put(topic, offsetQueries.awaitTopic(topic).id()));
+        wholeTopics = ids;
     }
 
     void clear() {
-        whole = Map.of();
+        wholeTopics = Map.of();
         startPositions.unsubscribed();
     }
 
     /** Starts reading partitions that were added to topics that are assigned as a whole. */
     void beginAdded() {
-        whole.forEach((name, id) -> {
+        wholeTopics.forEach((name, id) -> {
             ClusterView.Topic topic = session.metadata().view().topics().get(name);
             int count = topic == null || !topic.id().equals(id)
                     ? 0
@@ -78,21 +82,21 @@ final class ManualAssignment {
                 TopicPartition partition = new TopicPartition(name, i);
                 begin(partition, GroupOffsets.NONE);
                 if (assigned.of(partition).isUnpositioned()) {
-                    assigned.of(partition).seek(LogEdge.EARLIEST);
+                    assigned.of(partition).seek(LogStartOrEnd.EARLIEST);
                 }
             }
         });
     }
 
     private void begin(TopicPartition partition, GroupOffsets progress) {
-        ClusterView.Topic topic = questions.awaitTopic(partition.topic());
+        ClusterView.Topic topic = offsetQueries.awaitTopic(partition.topic());
         startPositions.began(topic);
         PartitionId id = new PartitionId(topic.id(), partition.partition());
-        CommitPoint committed = progress.points().get(id);
+        OffsetCommitEntry committed = progress.points().get(id);
         // An application may leave partitions out on purpose, so the commits count only for one that came later.
-        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), StartPositions.NEVER);
-        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : StartPositions.NEVER;
-        LogPlace fromNowOn = startPositions.of(partition.topic(), id, sinceMs);
+        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), ConsumerStartPositions.NEVER);
+        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : ConsumerStartPositions.NEVER;
+        SeekTarget fromNowOn = startPositions.of(partition.topic(), id, sinceMs);
         assigned.begin(partition, committed, fromNowOn, () -> group == null ? offset -> {} : group.awaitStart(id));
     }
 }

@@ -115,15 +115,15 @@ public final class MirrorAdmin {
     }
 
     private MirrorPlan create(CreateMirrorRequest.Builder request) {
-        CreateMirrorResponse answer =
-                askPatiently(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), Duration.ZERO);
-        if (request.getUsers() && !answer.getUsers()) {
+        CreateMirrorResponse response =
+                callLongRunning(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), Duration.ZERO);
+        if (request.getUsers() && !response.getUsers()) {
             throw new LograftException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "the broker is too old to copy users, and has served the rest of the request without them");
         }
         return new MirrorPlan(
-                answer.getTopicsList().stream()
+                response.getTopicsList().stream()
                         .map(topic -> new MirrorPlan.Topic(
                                 topic.getName(),
                                 topic.getPartitionCount(),
@@ -131,9 +131,9 @@ public final class MirrorAdmin {
                                 topic.getKeptOffsetsList(),
                                 topic.getNote()))
                         .toList(),
-                answer.getGroupsList(),
-                answer.getAclCount(),
-                answer.getNotesList());
+                response.getGroupsList(),
+                response.getAclCount(),
+                response.getNotesList());
     }
 
     /** Returns all mirrors, ordered by name. */
@@ -152,7 +152,7 @@ public final class MirrorAdmin {
     private List<MirrorDescription> described(String name) {
         DescribeMirrorsRequest request =
                 DescribeMirrorsRequest.newBuilder().setName(name).build();
-        return calls.ask(MirrorServiceGrpc.getDescribeMirrorsMethod(), request).getMirrorsList().stream()
+        return calls.callAndWait(MirrorServiceGrpc.getDescribeMirrorsMethod(), request).getMirrorsList().stream()
                 .map(MirrorAdmin::description)
                 .toList();
     }
@@ -191,7 +191,7 @@ public final class MirrorAdmin {
     }
 
     private void alter(AlterMirrorRequest.Builder request) {
-        calls.ask(MirrorServiceGrpc.getAlterMirrorMethod(), request.build());
+        calls.callAndWait(MirrorServiceGrpc.getAlterMirrorMethod(), request.build());
     }
 
     /**
@@ -214,14 +214,14 @@ public final class MirrorAdmin {
     }
 
     private Ending end(EndMirrorRequest.Builder request, Duration timeout) {
-        EndMirrorResponse answer = askPatiently(
+        EndMirrorResponse response = callLongRunning(
                 MirrorServiceGrpc.getEndMirrorMethod(),
                 request.setTimeoutMs(timeout.toMillis()).build(),
                 timeout);
         return new Ending(
-                partitions(answer.getPartitionsList()),
-                answer.getNotesList(),
-                answer.getGroupsAtRiskList().stream()
+                partitions(response.getPartitionsList()),
+                response.getNotesList(),
+                response.getGroupsAtRiskList().stream()
                         .map(group -> new GroupToRewind(group.getGroup(), group.getTopicsList(), group.getCommand()))
                         .toList());
     }
@@ -234,20 +234,23 @@ public final class MirrorAdmin {
                 .setPartition(partition.partition());
         long equal = 0;
         long unmatched = 0;
-        VerifyMirrorResponse answer;
+        VerifyMirrorResponse response;
         do {
-            answer = askPatiently(MirrorServiceGrpc.getVerifyMirrorMethod(), request.build(), Duration.ZERO);
-            equal += answer.getEqualRecords();
-            unmatched += answer.getUnmatchedRecords();
-            request.setFromOffset(answer.getNextOffset()).setEndOffset(answer.getEndOffset());
-        } while (answer.getDifference().isEmpty() && answer.getNextOffset() < answer.getEndOffset());
+            response = callLongRunning(MirrorServiceGrpc.getVerifyMirrorMethod(), request.build(), Duration.ZERO);
+            equal += response.getEqualRecords();
+            unmatched += response.getUnmatchedRecords();
+            request.setFromOffset(response.getNextOffset()).setEndOffset(response.getEndOffset());
+        } while (response.getDifference().isEmpty() && response.getNextOffset() < response.getEndOffset());
         return new Comparison(
-                partition, equal, unmatched, Optional.of(answer.getDifference()).filter(text -> !text.isEmpty()));
+                partition,
+                equal,
+                unmatched,
+                Optional.of(response.getDifference()).filter(text -> !text.isEmpty()));
     }
 
-    private <Q, R> R askPatiently(MethodDescriptor<Q, R> method, Q request, Duration work) {
-        return AdminCalls.join(
-                calls.callLongRunning(AdminCalls.always(method, request), work.plus(SOURCE_TIME), Function.identity()));
+    private <Q, R> R callLongRunning(MethodDescriptor<Q, R> method, Q request, Duration work) {
+        return AdminCalls.join(calls.callLongRunning(
+                AdminCalls.idempotent(method, request), work.plus(SOURCE_TIME), Function.identity()));
     }
 
     private static MirrorDescription description(MirrorStatus status) {

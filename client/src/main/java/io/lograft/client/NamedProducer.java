@@ -1,10 +1,10 @@
 package io.lograft.client;
 
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.RecordOutcome;
-import io.lograft.client.transport.SendCounts;
+import io.lograft.client.core.produce.ProducedRecordCallback;
+import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.queue.HandlerSends;
+import io.lograft.client.transport.queue.QueueHandlerSendTracker;
 import io.lograft.model.Failure;
 import io.lograft.record.NamedProducerId;
 import java.time.Duration;
@@ -49,10 +49,10 @@ import java.util.concurrent.CompletableFuture;
 public final class NamedProducer implements AutoCloseable {
     private final Producer producer;
     private long lastSequence;
-    /** See {@link RecordOutcome#run}. */
-    private long run;
+    /** See {@link ProducedRecordCallback#sequenceRangeId}. */
+    private long sequenceRangeId;
 
-    private volatile boolean isRunOver;
+    private volatile boolean isRangeEnded;
 
     NamedProducer(Session session, String name, ProducerOptions options) {
         if (name.isEmpty() || name.length() > NamedProducerId.NAME_LENGTH_MAX) {
@@ -69,7 +69,7 @@ public final class NamedProducer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record, long sequence) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, sequence, outcome);
-        return HandlerSends.note(outcome);
+        return QueueHandlerSendTracker.track(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */
@@ -82,15 +82,15 @@ public final class NamedProducer implements AutoCloseable {
             throw new IllegalArgumentException(
                     "sequence " + sequence + " is not in " + (lastSequence + 1) + ".." + NamedProducerId.SEQUENCE_MAX);
         }
-        if (sequence != lastSequence + 1 || isRunOver) {
-            isRunOver = false;
-            run++;
+        if (sequence != lastSequence + 1 || isRangeEnded) {
+            isRangeEnded = false;
+            sequenceRangeId++;
         }
         lastSequence = sequence;
         boolean isThrough = false;
         try {
             boolean hasOwnTime = record.timestampMs() != ProducerRecord.NOW;
-            producer.append(record, new Sequenced(outcome, sequence, run, hasOwnTime));
+            producer.append(record, new Sequenced(outcome, sequence, sequenceRangeId, hasOwnTime));
             isThrough = true;
         } finally {
             if (!isThrough) {
@@ -135,14 +135,14 @@ public final class NamedProducer implements AutoCloseable {
     private final class Sequenced implements SendOutcome {
         private final SendOutcome outcome;
         private final long sequence;
-        private final long run;
-        private final boolean hasOwnTime;
+        private final long sequenceRangeId;
+        private final boolean hasExplicitTimestamp;
 
-        private Sequenced(SendOutcome outcome, long sequence, long run, boolean hasOwnTime) {
+        private Sequenced(SendOutcome outcome, long sequence, long sequenceRangeId, boolean hasExplicitTimestamp) {
             this.outcome = outcome;
             this.sequence = sequence;
-            this.run = run;
-            this.hasOwnTime = hasOwnTime;
+            this.sequenceRangeId = sequenceRangeId;
+            this.hasExplicitTimestamp = hasExplicitTimestamp;
         }
 
         @Override
@@ -151,17 +151,17 @@ public final class NamedProducer implements AutoCloseable {
         }
 
         @Override
-        public long run() {
-            return run;
+        public long sequenceRangeId() {
+            return sequenceRangeId;
         }
 
         @Override
-        public boolean hasOwnTime() {
-            return hasOwnTime;
+        public boolean hasExplicitTimestamp() {
+            return hasExplicitTimestamp;
         }
 
         @Override
-        public void countedBy(SendCounts counts) {
+        public void countedBy(ProducerRecordCounters counts) {
             outcome.countedBy(counts);
         }
 
@@ -178,7 +178,7 @@ public final class NamedProducer implements AutoCloseable {
         /** Reports the failure and ends the range of consecutive sequences, because this record may leave a gap. */
         @Override
         public void failed(Failure failure) {
-            isRunOver = true;
+            isRangeEnded = true;
             outcome.failed(failure);
         }
     }

@@ -125,7 +125,7 @@ public final class Operations {
     public List<Event> events(long fromIndex) {
         ListEventsRequest request =
                 ListEventsRequest.newBuilder().setFromIndex(fromIndex).build();
-        return calls.ask(OperationsServiceGrpc.getListEventsMethod(), request).getEventsList().stream()
+        return calls.callAndWait(OperationsServiceGrpc.getListEventsMethod(), request).getEventsList().stream()
                 .map(event -> new Event(
                         event.getIndex(), Instant.ofEpochMilli(event.getTimeMs()), event.getKind(), event.getText()))
                 .toList();
@@ -133,7 +133,7 @@ public final class Operations {
 
     /** Returns when each kind of current problem began, at the earliest when the responding broker started. */
     public Map<Problem, Instant> problems() {
-        Map<String, Long> sinceMs = calls.ask(
+        Map<String, Long> sinceMs = calls.callAndWait(
                         OperationsServiceGrpc.getListProblemsMethod(), ListProblemsRequest.getDefaultInstance())
                 .getSinceMsMap();
         Map<Problem, Instant> since = new EnumMap<>(Problem.class);
@@ -147,8 +147,8 @@ public final class Operations {
 
     /** Returns the size and traffic of all partitions. */
     public ClusterLoad load() {
-        DescribeLoadResponse reply =
-                calls.ask(OperationsServiceGrpc.getDescribeLoadMethod(), DescribeLoadRequest.getDefaultInstance());
+        DescribeLoadResponse reply = calls.callAndWait(
+                OperationsServiceGrpc.getDescribeLoadMethod(), DescribeLoadRequest.getDefaultInstance());
         Map<TopicPartition, Load> partitions = new HashMap<>();
         for (LeaderLoad load : reply.getPartitionsList()) {
             partitions.put(
@@ -192,7 +192,7 @@ public final class Operations {
     }
 
     private DescribeLoadResponse withoutPartitions() {
-        return calls.ask(
+        return calls.callAndWait(
                 OperationsServiceGrpc.getDescribeLoadMethod(),
                 DescribeLoadRequest.newBuilder().setProcessesOnly(true).build());
     }
@@ -202,7 +202,7 @@ public final class Operations {
      * those of the brokers and of the groups that were furthest behind.
      */
     public ClusterHistory history(String topic, String groupId) {
-        return ClusterHistory.of(calls.ask(
+        return ClusterHistory.of(calls.callAndWait(
                 HistoryServiceGrpc.getDescribeHistoryMethod(),
                 DescribeHistoryRequest.newBuilder()
                         .setTopic(topic)
@@ -221,7 +221,7 @@ public final class Operations {
                 .setTopic(topic)
                 .addAllGroupIds(groupIds)
                 .build();
-        return calls.ask(HistoryServiceGrpc.getListLagsMethod(), request).getLagsList().stream()
+        return calls.callAndWait(HistoryServiceGrpc.getListLagsMethod(), request).getLagsList().stream()
                 .map(lag -> new ClusterHistory.Lag(
                         lag.getGroupId(),
                         lag.getTopic(),
@@ -242,7 +242,10 @@ public final class Operations {
     }
 
     private List<Setting> settings(DescribeSettingsRequest.Builder request) {
-        return calls.ask(OperationsServiceGrpc.getDescribeSettingsMethod(), request.build()).getSettingsList().stream()
+        return calls
+                .callAndWait(OperationsServiceGrpc.getDescribeSettingsMethod(), request.build())
+                .getSettingsList()
+                .stream()
                 .map(setting -> new Setting(setting.getName(), setting.getValue(), setting.getSource()))
                 .toList();
     }
@@ -261,7 +264,7 @@ public final class Operations {
     }
 
     private void alter(AlterBrokerSettingsRequest.Builder request) {
-        calls.ask(OperationsServiceGrpc.getAlterBrokerSettingsMethod(), request.build());
+        calls.callAndWait(OperationsServiceGrpc.getAlterBrokerSettingsMethod(), request.build());
     }
 
     /**
@@ -269,13 +272,15 @@ public final class Operations {
      * Throws with UNSUPPORTED_VERSION while a voter is down or a broker runs an earlier build.
      */
     public int upgradeMetadata() {
-        return calls.ask(OperationsServiceGrpc.getUpgradeMetadataMethod(), UpgradeMetadataRequest.getDefaultInstance())
+        return calls.callAndWait(
+                        OperationsServiceGrpc.getUpgradeMetadataMethod(), UpgradeMetadataRequest.getDefaultInstance())
                 .getMetadataVersion();
     }
 
     /** Returns a metadata backup for {@code lograft metadata restore}. Needs one running broker, and no controller. */
     public byte[] saveMetadata() {
-        return calls.ask(OperationsServiceGrpc.getSaveMetadataMethod(), SaveMetadataRequest.getDefaultInstance())
+        return calls.callAndWait(
+                        OperationsServiceGrpc.getSaveMetadataMethod(), SaveMetadataRequest.getDefaultInstance())
                 .getBackup()
                 .toByteArray();
     }
@@ -286,7 +291,7 @@ public final class Operations {
      */
     public List<PolicyViolation> policyViolations() {
         return calls
-                .ask(
+                .callAndWait(
                         OperationsServiceGrpc.getListPolicyViolationsMethod(),
                         ListPolicyViolationsRequest.getDefaultInstance())
                 .getViolationsList()

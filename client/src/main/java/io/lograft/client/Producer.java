@@ -1,17 +1,17 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.produce.NamedStops;
-import io.lograft.client.core.produce.SenderConfig;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.PartitionSenderConfig;
 import io.lograft.client.transport.ClientLoop;
-import io.lograft.client.transport.PartitionLane;
+import io.lograft.client.transport.ClientRpcSender;
+import io.lograft.client.transport.ProducerPartitionWriter;
+import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.client.transport.ProducerRuntime;
 import io.lograft.client.transport.ProducerSettings;
-import io.lograft.client.transport.SendCounts;
+import io.lograft.client.transport.ProducerTopicWriters;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.TopicLanes;
-import io.lograft.client.transport.queue.HandlerSends;
+import io.lograft.client.transport.queue.QueueHandlerSendTracker;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -64,11 +64,11 @@ public final class Producer implements AutoCloseable {
      * The topics and partitions in which a named producer has stopped; null for other producers. Owned by the thread
      * that sends.
      */
-    private final NamedStops stops;
+    private final NamedProducerFailures stops;
 
     private final ProducerRuntime runtime;
-    private final SendCounts counts;
-    private final DelayLimits delays;
+    private final ProducerRecordCounters counts;
+    private final DeliveryDelayChecker delays;
     private volatile boolean isClosed;
 
     Producer(Session session, ProducerOptions options) {
@@ -87,23 +87,23 @@ public final class Producer implements AutoCloseable {
         });
         this.session = session;
         this.options = options;
-        this.namedId = name.isEmpty() ? SenderConfig.NO_NAME : NamedProducerId.of(name);
-        this.stops = namedId == SenderConfig.NO_NAME ? null : new NamedStops();
-        this.delays = new DelayLimits(session);
-        this.counts = new SendCounts(session.observers());
+        this.namedId = name.isEmpty() ? PartitionSenderConfig.NO_NAME : NamedProducerId.of(name);
+        this.stops = namedId == PartitionSenderConfig.NO_NAME ? null : new NamedProducerFailures();
+        this.delays = new DeliveryDelayChecker(session);
+        this.counts = new ProducerRecordCounters(session.observers());
         this.runtime = session.producer(settings(options, name, namedId, transactionalId));
     }
 
     private static ProducerSettings settings(
             ProducerOptions options, String name, long namedId, String transactionalId) {
-        boolean isAnswered = options.acks() != Acks.NONE;
-        SenderConfig sender = new SenderConfig(
+        boolean expectsAcks = options.acks() != Acks.NONE;
+        PartitionSenderConfig sender = new PartitionSenderConfig(
                 options.inFlightMax(),
                 options.linger().toMillis(),
                 options.deliveryTimeout().toMillis(),
                 SUSPECT_AFTER_MS,
-                options.isIdempotent() && isAnswered && namedId == SenderConfig.NO_NAME,
-                isAnswered,
+                options.isIdempotent() && expectsAcks && namedId == PartitionSenderConfig.NO_NAME,
+                expectsAcks,
                 namedId,
                 options.lingerMin().toMillis());
         io.lograft.proto.v1.Acks acks = switch (options.acks()) {
@@ -128,7 +128,7 @@ public final class Producer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, outcome);
-        return HandlerSends.note(outcome);
+        return QueueHandlerSendTracker.track(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */
@@ -179,7 +179,7 @@ public final class Producer implements AutoCloseable {
     public Map<TopicPartition, LograftException> holdUps() {
         checkMayBlock();
         Map<TopicPartition, LograftException> reasons = new HashMap<>();
-        runtime.holdUps()
+        runtime.blockedReasons()
                 .completeOnTimeout(Map.of(), 1, TimeUnit.SECONDS)
                 .join()
                 .forEach((partition, why) -> reasons.put(partition, new LograftException(why)));
@@ -230,13 +230,13 @@ public final class Producer implements AutoCloseable {
                     "a record of up to " + sizeMax + " bytes is above the limit of " + options.recordBytesMax()));
             return;
         }
-        TopicLanes lanes = lanes(record.topic(), outcome);
+        ProducerTopicWriters lanes = writersOf(record.topic(), outcome);
         if (lanes == null) {
             return;
         }
         long timestampMs =
                 record.timestampMs() == ProducerRecord.NOW ? System.currentTimeMillis() : record.timestampMs();
-        Failure tooLate = record.deliverAtMs() > timestampMs ? delays.refusal(record, timestampMs) : null;
+        Failure tooLate = record.deliverAtMs() > timestampMs ? delays.check(record, timestampMs) : null;
         if (tooLate != null) {
             outcome.failed(tooLate);
             return;
@@ -249,7 +249,7 @@ public final class Producer implements AutoCloseable {
         }
         if (partition == ProducerRecord.ANY_PARTITION && record.key() == null) {
             if (stops != null) {
-                add(lanes.laneOfSequence(namedId, outcome.sequence()), timestampMs, record, outcome, (int) sizeMax);
+                add(lanes.writerOfSequence(namedId, outcome.sequence()), timestampMs, record, outcome, (int) sizeMax);
                 return;
             }
             if (lanes.sticky().appendIfSticky(timestampMs, record.value(), record.headers(), outcome, (int) sizeMax)) {
@@ -258,16 +258,17 @@ public final class Producer implements AutoCloseable {
             add(lanes.nextSticky(runtime.view(), record.topic()), timestampMs, record, outcome, (int) sizeMax);
             return;
         }
-        PartitionLane lane =
-                partition == ProducerRecord.ANY_PARTITION ? lanes.lane(record.key()) : lanes.lane(partition);
+        ProducerPartitionWriter lane =
+                partition == ProducerRecord.ANY_PARTITION ? lanes.writer(record.key()) : lanes.writer(partition);
         add(lane, timestampMs, record, outcome, (int) sizeMax);
     }
 
-    private void add(PartitionLane lane, long timestampMs, ProducerRecord record, SendOutcome outcome, int sizeMax) {
+    private void add(
+            ProducerPartitionWriter lane, long timestampMs, ProducerRecord record, SendOutcome outcome, int sizeMax) {
         Failure failure = stops == null ? null : stops.of(lane.partition());
         if (failure == null) {
             failure = lane.append(timestampMs, record.key(), record.value(), record.headers(), outcome, sizeMax);
-            if (failure != null && stops != null && NamedStops.isCausedBy(failure.code())) {
+            if (failure != null && stops != null && NamedProducerFailures.blocksLaterRecords(failure.code())) {
                 stops.stop(lane.partition(), failure);
             }
         }
@@ -285,7 +286,7 @@ public final class Producer implements AutoCloseable {
         }
         // The topic may be given more partitions.
         TopicPartition missing = new TopicPartition(topic, partition);
-        stops.stop(missing, NamedStops.explain(failure, missing, sequence));
+        stops.stop(missing, NamedProducerFailures.explain(failure, missing, sequence));
         return stops.of(missing);
     }
 
@@ -302,13 +303,13 @@ public final class Producer implements AutoCloseable {
     }
 
     /** Returns the topic's partition writers, or fails the outcome and returns null. */
-    private TopicLanes lanes(String topic, SendOutcome outcome) {
+    private ProducerTopicWriters writersOf(String topic, SendOutcome outcome) {
         Failure stopped = stops == null ? null : stops.of(topic);
         if (stopped != null) {
             outcome.failed(stopped);
             return null;
         }
-        TopicLanes lanes = runtime.topic(topic);
+        ProducerTopicWriters lanes = runtime.topic(topic);
         Failure failure = null;
         if (lanes == null) {
             failure = awaitTopic(topic);
@@ -343,7 +344,7 @@ public final class Producer implements AutoCloseable {
                         options.deliveryTimeout().toMillis());
         long waitMs = Math.min(TOPIC_WAIT_MS_MAX, silentMs);
         if (waitMs > 0) {
-            CompletableFuture<Calls.Reply<ClusterView>> known = session.awaitTopic(topic, waitMs, silentMs);
+            CompletableFuture<ClientRpcSender.Reply<ClusterView>> known = session.awaitTopic(topic, waitMs, silentMs);
             if (known.copy()
                             .completeOnTimeout(null, QUIET_WAIT_MS, TimeUnit.MILLISECONDS)
                             .join()
@@ -352,8 +353,8 @@ public final class Producer implements AutoCloseable {
                         .outage()
                         .ifPresent(why -> LOG.warn("no broker can be reached, waiting up to {} ms: {}", silentMs, why));
             }
-            Calls.Reply<ClusterView> reply = known.join();
-            if (reply.failure() != null && reply.answer().isEmpty()) {
+            ClientRpcSender.Reply<ClusterView> reply = known.join();
+            if (reply.failure() != null && reply.response().isEmpty()) {
                 return reply.failure();
             }
         }
@@ -361,7 +362,7 @@ public final class Producer implements AutoCloseable {
     }
 
     int partitionCount() {
-        return runtime.laneCount();
+        return runtime.writerCount();
     }
 
     private static long sizeBytesMax(ProducerRecord record) {

@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.SenderConfig;
+import io.lograft.client.core.produce.PartitionSenderConfig;
 import io.lograft.record.Compression;
 import java.time.Duration;
 import java.util.Objects;
@@ -70,7 +70,7 @@ public record ProducerOptions(
         check(compression.hasLevel(compressionLevel), "compressionLevel of " + compression.label(), compressionLevel);
         check(batchBytes >= BATCH_BYTES_MIN && batchBytes <= BATCH_BYTES_MAX, "batchBytes", batchBytes);
         check(!linger.isNegative(), "linger", linger);
-        check(inFlightMax >= 1 && inFlightMax <= SenderConfig.IN_FLIGHT_MAX, "inFlightMax", inFlightMax);
+        check(inFlightMax >= 1 && inFlightMax <= PartitionSenderConfig.IN_FLIGHT_MAX, "inFlightMax", inFlightMax);
         check(bufferBytes >= batchBytes, "bufferBytes", bufferBytes);
         check(recordBytesMax > 0 && recordBytesMax <= BATCH_BYTES_MAX, "recordBytesMax", recordBytesMax);
         check(!blockTimeout.isNegative(), "blockTimeout", blockTimeout);
@@ -188,7 +188,7 @@ public record ProducerOptions(
         private int batchBytes = 128 << 10;
         private Duration linger = Duration.ofMillis(5);
         private Duration lingerMin = Duration.ZERO;
-        private int inFlightMax = SenderConfig.IN_FLIGHT_MAX;
+        private int inFlightMax = PartitionSenderConfig.IN_FLIGHT_MAX;
         private long bufferBytes = 32L << 20;
         private int recordBytesMax = 8 << 20;
         private Duration blockTimeout = Duration.ofMinutes(2);

@@ -85,7 +85,7 @@ final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
                 while (!isCancelled()) {
                     int wanted = awaitDemand();
                     List<ConsumerRecord> records = consumer.poll(POLL, wanted);
-                    handOver(records);
+                    deliver(records);
                     served(records.size());
                 }
             } catch (RuntimeException e) {
@@ -104,7 +104,7 @@ final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
          * Delivers the records. If the subscriber throws, seeks back to that record, because closing commits the
          * positions.
          */
-        private void handOver(List<ConsumerRecord> records) {
+        private void deliver(List<ConsumerRecord> records) {
             int taken = 0;
             try {
                 for (; taken < records.size(); taken++) {

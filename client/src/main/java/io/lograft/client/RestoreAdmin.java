@@ -160,23 +160,24 @@ public final class RestoreAdmin {
      */
     public SavedPoint takeRestorePoint(Duration timeout) {
         // This fails soon if no broker answers.
-        AdminCalls.join(new BrokerCalls(calls).describeCluster());
+        AdminCalls.join(new BrokerAdminCalls(calls).describeCluster());
         TakeRestorePointRequest request = TakeRestorePointRequest.newBuilder()
                 .setTimeoutMs(timeout.toMillis())
                 .build();
-        TakeRestorePointResponse answer = AdminCalls.join(calls.callLongRunning(
-                AdminCalls.always(BackupServiceGrpc.getTakeRestorePointMethod(), request),
+        TakeRestorePointResponse response = AdminCalls.join(calls.callLongRunning(
+                AdminCalls.idempotent(BackupServiceGrpc.getTakeRestorePointMethod(), request),
                 timeout,
                 Function.identity()));
-        if (!answer.getObstacle().isEmpty()) {
+        if (!response.getObstacle().isEmpty()) {
             throw new LograftException(
-                    ErrorCode.REQUEST_TIMED_OUT, "the restore point is not saved yet, because " + answer.getObstacle());
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "the restore point is not saved yet, because " + response.getObstacle());
         }
         return new SavedPoint(
-                Instant.ofEpochMilli(answer.getTimeMs()),
-                answer.getGroupCount(),
-                answer.getQueueCount(),
-                List.copyOf(answer.getTopicsWithoutUploadsList()));
+                Instant.ofEpochMilli(response.getTimeMs()),
+                response.getGroupCount(),
+                response.getQueueCount(),
+                List.copyOf(response.getTopicsWithoutUploadsList()));
     }
 
     /**
@@ -209,12 +210,12 @@ public final class RestoreAdmin {
             request.setNewName(newName);
         }
         request.setTopicId(idOf(name, id));
-        RestoreTopicResponse answer = calls.ask(RestoreServiceGrpc.getRestoreTopicMethod(), request.build());
+        RestoreTopicResponse response = calls.callAndWait(RestoreServiceGrpc.getRestoreTopicMethod(), request.build());
         return new RestoredTopicReport(
-                topic(answer.getTopic()),
-                groups(answer.getGroupsAtRiskList()),
-                List.copyOf(answer.getNotesList()),
-                answer.getIsComplete());
+                topic(response.getTopic()),
+                groups(response.getGroupsAtRiskList()),
+                List.copyOf(response.getNotesList()),
+                response.getIsComplete());
     }
 
     /**
@@ -239,7 +240,7 @@ public final class RestoreAdmin {
             return WireBytes.topicId(id.get());
         }
         try {
-            return calls.ask(
+            return calls.callAndWait(
                             RestoreServiceGrpc.getFindDeletedTopicMethod(),
                             FindDeletedTopicRequest.newBuilder().setName(name).build())
                     .getTopicId();
@@ -260,7 +261,8 @@ public final class RestoreAdmin {
         if (newName.isEmpty()) {
             throw new LograftException(ErrorCode.INVALID_TOPIC_NAME, "the new name of the topic is empty");
         }
-        int version = AdminCalls.join(new BrokerCalls(calls).describeCluster()).metadataVersion();
+        int version =
+                AdminCalls.join(new BrokerAdminCalls(calls).describeCluster()).metadataVersion();
         if (version < NEW_NAMES_FROM_VERSION) {
             throw new LograftException(
                     ErrorCode.UNSUPPORTED_VERSION,
@@ -301,29 +303,29 @@ public final class RestoreAdmin {
 
     private RestoredCluster restore(RestoreClusterRequest.Builder request) {
         // This fails soon if no broker answers, which the long call would try for an hour.
-        AdminCalls.join(new BrokerCalls(calls).describeCluster());
+        AdminCalls.join(new BrokerAdminCalls(calls).describeCluster());
         return AdminCalls.join(calls.callLongRunning(
-                AdminCalls.always(RestoreServiceGrpc.getRestoreClusterMethod(), request.build()),
+                AdminCalls.idempotent(RestoreServiceGrpc.getRestoreClusterMethod(), request.build()),
                 CLUSTER_TIME,
-                answer -> new RestoredCluster(
-                        answer.getSourceClusterId(),
-                        answer.getIsTakenOver(),
-                        answer.getWasComplete() ? Optional.empty() : Optional.of(contents(answer)),
-                        List.copyOf(answer.getNotesList()),
-                        groups(answer.getGroupsAtRiskList()))));
+                response -> new RestoredCluster(
+                        response.getSourceClusterId(),
+                        response.getIsTakenOver(),
+                        response.getWasComplete() ? Optional.empty() : Optional.of(contents(response)),
+                        List.copyOf(response.getNotesList()),
+                        groups(response.getGroupsAtRiskList()))));
     }
 
-    private static BackupContents contents(RestoreClusterResponse answer) {
+    private static BackupContents contents(RestoreClusterResponse response) {
         return new BackupContents(
-                Instant.ofEpochMilli(answer.getMetadataSavedMs()),
-                time(answer.getOffsetsSavedMs()),
-                answer.getTopicsList().stream().map(RestoreAdmin::topic).toList(),
-                answer.getUserCount(),
-                answer.getAclCount(),
-                answer.getQuotaCount(),
-                answer.getGroupCount(),
-                answer.getQueueCount(),
-                answer.getSchemaCount());
+                Instant.ofEpochMilli(response.getMetadataSavedMs()),
+                time(response.getOffsetsSavedMs()),
+                response.getTopicsList().stream().map(RestoreAdmin::topic).toList(),
+                response.getUserCount(),
+                response.getAclCount(),
+                response.getQuotaCount(),
+                response.getGroupCount(),
+                response.getQueueCount(),
+                response.getSchemaCount());
     }
 
     private static RestoredTopic topic(RestorableTopic topic) {

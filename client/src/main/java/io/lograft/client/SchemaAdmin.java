@@ -92,8 +92,8 @@ public final class SchemaAdmin {
                 .setSubject(subject)
                 .setContent(WireSchemas.message(schema))
                 .build();
-        return WireSchemas.version(
-                ask(SchemaServiceGrpc.getRegisterSchemaMethod(), request).getVersion());
+        return WireSchemas.version(callAndWait(SchemaServiceGrpc.getRegisterSchemaMethod(), request)
+                .getVersion());
     }
 
     /** Returns the schema with this id in the default context. */
@@ -124,8 +124,8 @@ public final class SchemaAdmin {
     }
 
     private SchemaVersion find(FindSchemaRequest.Builder request) {
-        return WireSchemas.version(
-                ask(SchemaServiceGrpc.getFindSchemaMethod(), request.build()).getVersion());
+        return WireSchemas.version(callAndWait(SchemaServiceGrpc.getFindSchemaMethod(), request.build())
+                .getVersion());
     }
 
     /**
@@ -149,7 +149,7 @@ public final class SchemaAdmin {
                 .setSubject(subject)
                 .setWithDeleted(listing == Listing.WITH_DELETED)
                 .build();
-        return ask(SchemaServiceGrpc.getListSchemasMethod(), request).getVersionsList().stream()
+        return callAndWait(SchemaServiceGrpc.getListSchemasMethod(), request).getVersionsList().stream()
                 .map(WireSchemas::version)
                 .toList();
     }
@@ -178,9 +178,10 @@ public final class SchemaAdmin {
         CheckSchemaRequest whole = request.setSubject(subject)
                 .setContent(WireSchemas.message(schema))
                 .build();
-        CheckSchemaResponse answer = searching(
-                () -> ask(SchemaServiceGrpc.getCheckSchemaMethod(), whole), CheckSchemaResponse::getUnreadCount);
-        return new Compatibility(answer.getReasonsList(), answer.getWarningsList());
+        CheckSchemaResponse response = repeatUntilSearched(
+                () -> callAndWait(SchemaServiceGrpc.getCheckSchemaMethod(), whole),
+                CheckSchemaResponse::getUnreadCount);
+        return new Compatibility(response.getReasonsList(), response.getWarningsList());
     }
 
     /**
@@ -188,10 +189,10 @@ public final class SchemaAdmin {
      * another.
      */
     public Config config(String subject) {
-        DescribeSchemaConfigResponse answer = ask(
+        DescribeSchemaConfigResponse response = callAndWait(
                 SchemaServiceGrpc.getDescribeSchemaConfigMethod(),
                 DescribeSchemaConfigRequest.newBuilder().setSubject(subject).build());
-        return new Config(answer.getOwnMap(), answer.getEffectiveMap());
+        return new Config(response.getOwnMap(), response.getEffectiveMap());
     }
 
     /** Changes the named settings. One with an empty value is removed. */
@@ -208,7 +209,7 @@ public final class SchemaAdmin {
 
     private void configure(AlterSchemaConfigRequest.Builder request, String subject, Map<String, String> settings) {
         request.getConfigBuilder().setSubject(subject).putAllSettings(settings);
-        ask(SchemaServiceGrpc.getAlterSchemaConfigMethod(), request.build());
+        callAndWait(SchemaServiceGrpc.getAlterSchemaConfigMethod(), request.build());
     }
 
     /**
@@ -248,29 +249,30 @@ public final class SchemaAdmin {
 
         DeleteSchemaRequest continuing =
                 request.toBuilder().setMayContinue(true).build();
-        DeleteSchemaResponse answer = searching(() -> delete(continuing), DeleteSchemaResponse::getUnreadCount);
+        DeleteSchemaResponse response =
+                repeatUntilSearched(() -> delete(continuing), DeleteSchemaResponse::getUnreadCount);
         // If the search has stalled, the plain request gets the refusal that names the topics.
-        return (answer.getUnreadCount() == 0 ? answer : delete(request)).getVersionsList();
+        return (response.getUnreadCount() == 0 ? response : delete(request)).getVersionsList();
     }
 
     private DeleteSchemaResponse delete(DeleteSchemaRequest request) {
         return AdminCalls.join(calls.callLongRunning(
-                AdminCalls.once(SchemaServiceGrpc.getDeleteSchemaMethod(), request, ErrorCode.UNKNOWN_SCHEMA),
+                AdminCalls.nonIdempotent(SchemaServiceGrpc.getDeleteSchemaMethod(), request, ErrorCode.UNKNOWN_SCHEMA),
                 BROKER_TIME,
-                answer -> answer == null ? DeleteSchemaResponse.getDefaultInstance() : answer));
+                response -> response == null ? DeleteSchemaResponse.getDefaultInstance() : response));
     }
 
     /** A broker searches for 10 s in each call. This repeats the call until the search ends, or gets no closer to its end. */
-    static <R> R searching(Supplier<R> call, ToLongFunction<R> unreadCount) {
+    static <R> R repeatUntilSearched(Supplier<R> call, ToLongFunction<R> unreadCount) {
         long least = Long.MAX_VALUE;
         int stallCount = 0;
         while (true) {
-            R answer = call.get();
-            long unread = unreadCount.applyAsLong(answer);
+            R response = call.get();
+            long unread = unreadCount.applyAsLong(response);
             stallCount = unread < least ? 0 : stallCount + 1;
             least = Math.min(least, unread);
             if (unread == 0 || stallCount == STALLS_MAX) {
-                return answer;
+                return response;
             }
         }
     }
@@ -282,14 +284,15 @@ public final class SchemaAdmin {
     public SchemaTransfer.Outcome importAll(SchemaTransfer transfer) {
         SchemaTransfer.Outcome outcome = SchemaTransfer.Outcome.NOTHING;
         for (SchemaTransfer part : transfer.inParts()) {
-            ImportSchemasResponse answer = ask(SchemaServiceGrpc.getImportSchemasMethod(), WireSchemas.message(part));
-            outcome = outcome.plus(new SchemaTransfer.Outcome(answer.getChangedCount(), answer.getNotesList()));
+            ImportSchemasResponse response =
+                    callAndWait(SchemaServiceGrpc.getImportSchemasMethod(), WireSchemas.message(part));
+            outcome = outcome.plus(new SchemaTransfer.Outcome(response.getChangedCount(), response.getNotesList()));
         }
         return outcome;
     }
 
-    private <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
+    private <Q, R> R callAndWait(MethodDescriptor<Q, R> method, Q request) {
         return AdminCalls.join(
-                calls.callLongRunning(AdminCalls.always(method, request), BROKER_TIME, Function.identity()));
+                calls.callLongRunning(AdminCalls.idempotent(method, request), BROKER_TIME, Function.identity()));
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.client;
 
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.RecordOutcome;
-import io.lograft.client.transport.SendCounts;
+import io.lograft.client.core.produce.ProducedRecordCallback;
+import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.model.Failure;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -12,19 +12,19 @@ import org.slf4j.LoggerFactory;
  * Delivers the result of {@code Producer.send} to the application, through a future or a callback. The sending thread
  * first sets the counters and the timestamp.
  */
-interface SendOutcome extends RecordOutcome {
+interface SendOutcome extends ProducedRecordCallback {
 
-    void countedBy(SendCounts counts);
+    void countedBy(ProducerRecordCounters counts);
 
     void sentAt(long timestampMs);
 
     /** Delivers the result as a future. This is the only allocation for a record besides its bytes. */
     final class Future extends CompletableFuture<RecordMetadata> implements SendOutcome {
-        private SendCounts counts;
+        private ProducerRecordCounters counts;
         private long timestampMs;
 
         @Override
-        public void countedBy(SendCounts by) {
+        public void countedBy(ProducerRecordCounters by) {
             counts = by;
         }
 
@@ -51,7 +51,7 @@ interface SendOutcome extends RecordOutcome {
         private static final Logger LOG = LoggerFactory.getLogger(Producer.class);
 
         private final SendCallback callback;
-        private SendCounts counts;
+        private ProducerRecordCounters counts;
         private long timestampMs;
 
         Callback(SendCallback callback) {
@@ -59,7 +59,7 @@ interface SendOutcome extends RecordOutcome {
         }
 
         @Override
-        public void countedBy(SendCounts by) {
+        public void countedBy(ProducerRecordCounters by) {
             counts = by;
         }
 

@@ -55,16 +55,17 @@ public final class StorageAdmin {
     }
 
     private StorageStatus describe(DescribeStorageRequest.Builder request) {
-        return StorageReplies.status(calls.ask(RemoteStorageServiceGrpc.getDescribeStorageMethod(), request.build()));
+        return RemoteStorageReplies.status(
+                calls.callAndWait(RemoteStorageServiceGrpc.getDescribeStorageMethod(), request.build()));
     }
 
     /** Makes each live broker write, read, list and delete a small object. Needs permission to alter the cluster. */
     public StorageCheck check() {
         return AdminCalls.join(calls.callLongRunning(
-                AdminCalls.always(
+                AdminCalls.idempotent(
                         RemoteStorageServiceGrpc.getCheckStorageMethod(), CheckStorageRequest.getDefaultInstance()),
                 CHECK_TIME,
-                StorageReplies::check));
+                RemoteStorageReplies::check));
     }
 
     /**
@@ -81,7 +82,7 @@ public final class StorageAdmin {
         StorageVerification found = new StorageVerification(0, 0, 0, 0, List.of(), List.of());
         while (true) {
             VerifyStorageResponse reply = step(request.build());
-            found = StorageReplies.sum(found, reply);
+            found = RemoteStorageReplies.sum(found, reply);
             if (!reply.hasCursor()) {
                 return found;
             }
@@ -95,7 +96,7 @@ public final class StorageAdmin {
         for (int attempt = 1; ; attempt++) {
             try {
                 return AdminCalls.join(calls.callLongRunning(
-                        AdminCalls.always(RemoteStorageServiceGrpc.getVerifyStorageMethod(), request),
+                        AdminCalls.idempotent(RemoteStorageServiceGrpc.getVerifyStorageMethod(), request),
                         STEP_TIME,
                         Function.identity()));
             } catch (LograftException failed) {

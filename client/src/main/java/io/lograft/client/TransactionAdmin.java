@@ -3,10 +3,10 @@ package io.lograft.client;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.RetryRule;
-import io.lograft.client.transport.Calls;
-import io.lograft.client.transport.LeaderQuestion;
+import io.lograft.client.transport.ClientRpcSender;
+import io.lograft.client.transport.PartitionLeaderRpc;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.Coordinator;
+import io.lograft.client.transport.group.CoordinatorClient;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AbortTransactionRequest;
@@ -64,9 +64,9 @@ public final class TransactionAdmin {
 
     private List<TransactionDescription> list(ListTransactionsRequest request) {
         Map<String, TransactionDescription> found = new TreeMap<>();
-        Map<Integer, ListTransactionsResponse> answers = answer(session.calls()
+        Map<Integer, ListTransactionsResponse> answers = awaitResponse(session.calls()
                 .everyBroker(
-                        AdminCalls.always(TransactionServiceGrpc.getListTransactionsMethod(), request), timeoutMs));
+                        AdminCalls.idempotent(TransactionServiceGrpc.getListTransactionsMethod(), request), timeoutMs));
         ClusterView view = view();
         answers.values()
                 .forEach(answer -> answer.getTransactionsList()
@@ -81,7 +81,7 @@ public final class TransactionAdmin {
                 .setTransactionalId(transactionalId)
                 .build();
         return description(
-                ask(transactionalId, TransactionServiceGrpc.getDescribeTransactionMethod(), request)
+                callCoordinator(transactionalId, TransactionServiceGrpc.getDescribeTransactionMethod(), request)
                         .getTransaction(),
                 view());
     }
@@ -94,9 +94,9 @@ public final class TransactionAdmin {
         AbortTransactionRequest request = AbortTransactionRequest.newBuilder()
                 .setTransactionalId(transactionalId)
                 .build();
-        var reply = Coordinator.ofTransactionalId(session, transactionalId)
-                .ask(TransactionServiceGrpc.getAbortTransactionMethod(), request, timeoutMs);
-        Calls.Reply<?> ended = reply.join();
+        var reply = CoordinatorClient.ofTransactionalId(session, transactionalId)
+                .callWithRetries(TransactionServiceGrpc.getAbortTransactionMethod(), request, timeoutMs);
+        ClientRpcSender.Reply<?> ended = reply.join();
         if (ended.mayBeDone()
                 && ended.failure() != null
                 && ended.failure().code() == ErrorCode.INVALID_TRANSACTION_STATE) {
@@ -106,22 +106,22 @@ public final class TransactionAdmin {
                 return now;
             }
         }
-        return description(answer(reply).getTransaction(), view());
+        return description(awaitResponse(reply).getTransaction(), view());
     }
 
     /** Returns the open transactions of a partition, oldest first. Queries its leader once, without retries. */
     public List<TransactionDescription.InPartition> openIn(TopicPartition partition) {
-        new OffsetQuestions(session, timeoutMs).checkExists(partition);
-        LeaderQuestion<ListOpenTransactionsRequest, ListOpenTransactionsResponse, ListOpenTransactionsResponse>
-                question = new LeaderQuestion<>(
+        new BlockingOffsetLookup(session, timeoutMs).checkExists(partition);
+        PartitionLeaderRpc<ListOpenTransactionsRequest, ListOpenTransactionsResponse, ListOpenTransactionsResponse>
+                question = new PartitionLeaderRpc<>(
                         TransactionServiceGrpc.getListOpenTransactionsMethod(),
                         (view, asked) -> ListOpenTransactionsRequest.newBuilder()
                                 .setTopicId(WireBytes.topicId(
                                         view.topics().get(partition.topic()).id()))
                                 .setPartition(partition.partition())
                                 .build(),
-                        response -> List.of(new Calls.Reply<>(response, null)));
-        return answer(session.calls().leadersOfAll(List.of(partition), question, RetryRule.ONCE, timeoutMs))
+                        response -> List.of(new ClientRpcSender.Reply<>(response, null)));
+        return awaitResponse(session.calls().leadersOfAll(List.of(partition), question, RetryRule.ONCE, timeoutMs))
                 .get(partition)
                 .getTransactionsList()
                 .stream()
@@ -139,14 +139,14 @@ public final class TransactionAdmin {
      * transactional ids.
      */
     public List<TransactionDescription.InGroup> pendingIn(String groupId) {
-        Calls.Question<DescribeGroupsRequest, DescribeGroupsResponse> question = new Calls.Question<>(
+        ClientRpcSender.Request<DescribeGroupsRequest, DescribeGroupsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getDescribeGroupsMethod(),
                 DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
                 answer -> answer.getGroups(0).hasFailure()
                         ? ErrorCodes.read(answer.getGroups(0).getFailure())
                         : null);
         ClusterView view = view();
-        return answer(Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs))
+        return awaitResponse(CoordinatorClient.ofGroup(session, groupId).callAsAdmin(rpc, timeoutMs))
                 .getGroups(0)
                 .getPendingList()
                 .stream()
@@ -158,20 +158,21 @@ public final class TransactionAdmin {
                 .toList();
     }
 
-    private <Q, R> R ask(String transactionalId, MethodDescriptor<Q, R> method, Q request) {
-        return answer(Coordinator.ofTransactionalId(session, transactionalId).ask(method, request, timeoutMs));
+    private <Q, R> R callCoordinator(String transactionalId, MethodDescriptor<Q, R> method, Q request) {
+        return awaitResponse(CoordinatorClient.ofTransactionalId(session, transactionalId)
+                .callWithRetries(method, request, timeoutMs));
     }
 
     private ClusterView view() {
-        return answer(session.metadata().await(view -> !view.isEmpty(), timeoutMs));
+        return awaitResponse(session.metadata().await(view -> !view.isEmpty(), timeoutMs));
     }
 
-    private static <R> R answer(CompletableFuture<Calls.Reply<R>> pending) {
-        Calls.Reply<R> reply = pending.join();
+    private static <R> R awaitResponse(CompletableFuture<ClientRpcSender.Reply<R>> pending) {
+        ClientRpcSender.Reply<R> reply = pending.join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());
         }
-        return reply.answer();
+        return reply.response();
     }
 
     private static TransactionDescription description(TransactionStatus status, ClusterView view) {

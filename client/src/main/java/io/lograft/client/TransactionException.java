@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.TransactionProgress;
+import io.lograft.client.core.produce.ProducerTransactionState;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
@@ -47,9 +47,9 @@ public final class TransactionException extends LograftException {
         this.remedy = remedy;
     }
 
-    static TransactionException of(TransactionProgress.Setback setback) {
-        Failure failure = setback.failure();
-        return switch (setback.next()) {
+    static TransactionException of(ProducerTransactionState.TransactionError error) {
+        Failure failure = error.failure();
+        return switch (error.next()) {
             case ABORT -> new TransactionException(failure, Remedy.ABORT, "abort the transaction");
             case REPEAT ->
                 new TransactionException(

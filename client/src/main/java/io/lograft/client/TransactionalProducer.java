@@ -1,10 +1,10 @@
 package io.lograft.client;
 
-import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.MemberPort;
+import io.lograft.client.core.group.GroupMemberPort;
+import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.core.produce.ProducerIdentity;
-import io.lograft.client.core.produce.TransactionProgress;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.core.produce.ProducerTransactionState;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.TransactionCalls;
 import io.lograft.model.ErrorCode;
@@ -50,10 +50,10 @@ public final class TransactionalProducer implements AutoCloseable {
 
     private final Producer producer;
     private final TransactionCalls calls;
-    private final OffsetQuestions questions;
+    private final BlockingOffsetLookup offsetQueries;
     private final int transactionTimeoutMs;
     private final long requestTimeoutMs;
-    private final TransactionProgress progress = new TransactionProgress();
+    private final ProducerTransactionState progress = new ProducerTransactionState();
     private final ThreadGuard guard = new ThreadGuard();
 
     private ProducerIdentity identity;
@@ -72,14 +72,14 @@ public final class TransactionalProducer implements AutoCloseable {
         }
         this.transactionTimeoutMs = (int) Math.max(0, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
         this.requestTimeoutMs = requestTimeoutMs;
-        this.questions = new OffsetQuestions(session, requestTimeoutMs);
+        this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
         this.calls = new TransactionCalls(
                 session, Objects.requireNonNull(transactionalId, "transactionalId"), requestTimeoutMs);
-        Calls.Reply<ProducerIdentity> first = calls.init(transactionTimeoutMs, null);
+        ClientRpcSender.Reply<ProducerIdentity> first = calls.init(transactionTimeoutMs, null);
         if (first.failure() != null) {
             throw new LograftException(first.failure());
         }
-        this.identity = first.answer();
+        this.identity = first.response();
         this.producer = new Producer(session, options, "", transactionalId);
     }
 
@@ -170,18 +170,19 @@ public final class TransactionalProducer implements AutoCloseable {
     private Failure commitOffsets(
             Supplier<GroupGeneration> membership, Map<TopicPartition, OffsetAndMetadata> offsets) {
         try {
-            Map<PartitionId, CommitPoint> points = new HashMap<>();
+            Map<PartitionId, OffsetCommitEntry> points = new HashMap<>();
             offsets.forEach((partition, offset) -> {
-                questions.checkExists(partition);
+                offsetQueries.checkExists(partition);
                 points.put(
-                        new PartitionId(questions.awaitTopic(partition.topic()).id(), partition.partition()),
-                        new CommitPoint(offset.offset(), offset.leaderEpoch(), offset.metadata()));
+                        new PartitionId(
+                                offsetQueries.awaitTopic(partition.topic()).id(), partition.partition()),
+                        new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), offset.metadata()));
             });
             GroupGeneration member = membership.get();
             return calls.commitOffsets(
                     identity,
                     member.groupId(),
-                    new MemberPort.Committer(member.memberId(), member.instanceId(), member.generation()),
+                    new GroupMemberPort.Committer(member.memberId(), member.instanceId(), member.generation()),
                     points);
         } catch (LograftException e) {
             return e.failure();
@@ -215,7 +216,7 @@ public final class TransactionalProducer implements AutoCloseable {
     private void abortWithin(long timeoutMs) {
         producer.runtime().failWaiting(ABORTED);
         end(() -> {
-            Calls.Reply<ProducerIdentity> outcome = calls.abort(identity, timeoutMs);
+            ClientRpcSender.Reply<ProducerIdentity> outcome = calls.abort(identity, timeoutMs);
             // The id has expired while the producer was idle. The coordinator refuses if it has a new owner by now.
             boolean hasExpired =
                     outcome.failure() != null && outcome.failure().code() == ErrorCode.UNKNOWN_TRANSACTIONAL_ID;
@@ -223,11 +224,11 @@ public final class TransactionalProducer implements AutoCloseable {
         });
     }
 
-    private void end(Supplier<Calls.Reply<ProducerIdentity>> call) {
+    private void end(Supplier<ClientRpcSender.Reply<ProducerIdentity>> call) {
         if (progress.hasWrites()) {
-            Calls.Reply<ProducerIdentity> outcome = call.get();
+            ClientRpcSender.Reply<ProducerIdentity> outcome = call.get();
             check(outcome.failure() == null ? null : progress.endFailed(outcome.failure(), outcome.wasRepeated()));
-            identity = outcome.answer();
+            identity = outcome.response();
         }
         progress.ended();
     }
@@ -272,9 +273,9 @@ public final class TransactionalProducer implements AutoCloseable {
         guard.enter();
     }
 
-    private static void check(TransactionProgress.Setback setback) {
-        if (setback != null) {
-            throw TransactionException.of(setback);
+    private static void check(ProducerTransactionState.TransactionError error) {
+        if (error != null) {
+            throw TransactionException.of(error);
         }
     }
 }

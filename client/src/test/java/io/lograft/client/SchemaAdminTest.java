@@ -13,6 +13,6 @@ final class SchemaAdminTest {
     }
 
     private static int lastAnswer(Integer... unreadCounts) {
-        return SchemaAdmin.searching(List.of(unreadCounts).iterator()::next, Integer::longValue);
+        return SchemaAdmin.repeatUntilSearched(List.of(unreadCounts).iterator()::next, Integer::longValue);
     }
 }

@@ -135,7 +135,7 @@ public final class BatchValidator {
      */
     public Optional<BatchFault> checkRecords(RecordBatch batch, int plainBytesMax, long earliestMs, long latestMs) {
         BatchHeader header = batch.header();
-        RecordWalk walk = new RecordWalk(header, origin == Origin.CLIENT, plainBytesMax);
+        RecordLayoutScanner walk = new RecordLayoutScanner(header, origin == Origin.CLIENT, plainBytesMax);
         BatchFault fault = walk.run(batch);
         boolean isTimestampWrong = header.recordCount() > 0 && walk.maxTimestampMs() != header.maxTimestampMs();
         if (fault == null && isTimestampWrong && origin == Origin.LEADER) {

@@ -120,7 +120,7 @@ public final class RecordBatch {
 
     /** The decompressed size of the records, found in a few kilobytes of memory; for a damaged batch, of its intact part. */
     public int plainSizeBytes() {
-        RecordWalk walk = new RecordWalk(header(), false, RecordCursor.DECOMPRESSED_BYTES_MAX);
+        RecordLayoutScanner walk = new RecordLayoutScanner(header(), false, RecordCursor.DECOMPRESSED_BYTES_MAX);
         walk.run(this);
         return (int) Math.min(walk.plainBytes(), RecordCursor.DECOMPRESSED_BYTES_MAX);
     }
@@ -131,7 +131,7 @@ public final class RecordBatch {
      */
     public Optional<BatchFault> outline(RecordOutlines outlines) {
         return Optional.ofNullable(
-                new RecordWalk(header(), false, RecordCursor.DECOMPRESSED_BYTES_MAX).run(this, outlines));
+                new RecordLayoutScanner(header(), false, RecordCursor.DECOMPRESSED_BYTES_MAX).run(this, outlines));
     }
 
     /** True if the checksum in the header is that of the bytes it covers. */

@@ -7,7 +7,7 @@ public final class TableMain {
     private TableMain() {}
 
     public static void main(String[] args) {
-        LibraryLogs.quieten();
+        IcebergLogSilencer.silence();
         Main.runAndExit(args, TableWorker::run);
     }
 }

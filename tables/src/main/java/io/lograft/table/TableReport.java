@@ -1,7 +1,7 @@
 package io.lograft.table;
 
-import io.lograft.cli.table.TableNote;
-import io.lograft.table.commit.ReadMark;
+import io.lograft.cli.table.IcebergTableStatus;
+import io.lograft.table.commit.TableSourceOffset;
 import java.util.Map;
 
 /**
@@ -9,8 +9,8 @@ import java.util.Map;
  *
  * @param marks the table's offsets; empty if they are unknown, or belong to another topic
  */
-record TableReport(TableNote note, Map<Integer, ReadMark> marks) {
-    TableReport in(TableNote.State state, String reason) {
-        return new TableReport(note.in(state, reason), marks);
+record TableReport(IcebergTableStatus note, Map<Integer, TableSourceOffset> marks) {
+    TableReport in(IcebergTableStatus.State state, String reason) {
+        return new TableReport(note.withState(state, reason), marks);
     }
 }

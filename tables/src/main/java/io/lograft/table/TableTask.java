@@ -1,18 +1,18 @@
 package io.lograft.table;
 
-import io.lograft.cli.table.TableJob;
-import io.lograft.cli.table.TableNote;
-import io.lograft.cli.table.TableNote.State;
+import io.lograft.cli.table.IcebergExportJob;
+import io.lograft.cli.table.IcebergTableStatus;
+import io.lograft.cli.table.IcebergTableStatus.State;
 import io.lograft.client.LograftException;
-import io.lograft.table.commit.CommitCore;
-import io.lograft.table.commit.ReadMark;
 import io.lograft.table.commit.TableCommit;
+import io.lograft.table.commit.TableCommitCore;
 import io.lograft.table.commit.TablePosition;
-import io.lograft.table.commit.TopicFacts;
-import io.lograft.table.decode.ValueDecoding;
-import io.lograft.table.lake.LakeCatalog;
-import io.lograft.table.lake.LakeTable;
-import io.lograft.table.lake.TableUpkeep;
+import io.lograft.table.commit.TableSourceOffset;
+import io.lograft.table.commit.TableSourceTopicState;
+import io.lograft.table.decode.TableValueDecoder;
+import io.lograft.table.lake.IcebergTable;
+import io.lograft.table.lake.IcebergTableCatalog;
+import io.lograft.table.lake.IcebergTableMaintenance;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,23 +38,23 @@ final class TableTask implements Runnable {
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** How long to wait for a broker to report log truncation. It sends nothing if there is none. */
-    private static final Duration VERDICT_WAIT = Duration.ofSeconds(3);
+    private static final Duration TRUNCATION_WAIT = Duration.ofSeconds(3);
 
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(16);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(16);
 
     /** With {@code --until-end}, this many consecutive failures are fatal. The backoffs between them add up to 15 s. */
     private static final int FAILURES_MAX = 5;
 
     /** The first maintenance comes early, so that a worker that restarts often still performs it. */
-    private static final Duration FIRST_UPKEEP = Duration.ofMinutes(5);
+    private static final Duration FIRST_MAINTENANCE = Duration.ofMinutes(5);
 
-    private final TableSetup setup;
-    private final TableJob job;
+    private final TableWorkerContext setup;
+    private final IcebergExportJob job;
     private final String topic;
-    private final CommitCore core;
-    private final TopicSource source;
-    private final ValueDecoding decoding;
-    private final BackfillGoal goal = new BackfillGoal();
+    private final TableCommitCore core;
+    private final TableSourceTopicReader source;
+    private final TableValueDecoder decoding;
+    private final TableBackfillTarget goal = new TableBackfillTarget();
     private final CountDownLatch stop = new CountDownLatch(1);
 
     private volatile TableReport report;
@@ -63,31 +63,33 @@ final class TableTask implements Runnable {
     private volatile boolean isAtEnd;
 
     /** The positions at which the round began. Only the next round shows whether a commit has lasted. */
-    private Map<Integer, ReadMark> proven;
+    private Map<Integer, TableSourceOffset> proven;
 
-    private long upkeepDueNs;
+    private long maintenanceDueNs;
     private int failureCount;
 
     /** The last failure, which stays in the table's status until a round succeeds. */
     private String failure = "";
 
-    private String upkeepFailure = "";
+    private String maintenanceFailure = "";
 
     /**
      * Creates the task of one topic.
      *
      * @param core outlives the task, which ends when the topic moves to another worker
      */
-    TableTask(TableSetup setup, String topic, CommitCore core) {
+    TableTask(TableWorkerContext setup, String topic, TableCommitCore core) {
         this.setup = setup;
         this.job = setup.job();
         this.topic = topic;
         this.core = core;
-        source = new TopicSource(setup.cluster(), topic, setup.memory().prefetchBytes());
-        decoding = new ValueDecoding(setup.registry(), topic, job.subject());
-        report = new TableReport(TableNote.unread(job.destination().nameOf(topic)), Map.of());
-        upkeepDueNs = System.nanoTime()
-                + Math.min(FIRST_UPKEEP.toNanos(), job.upkeepInterval().toNanos());
+        source = new TableSourceTopicReader(
+                setup.cluster(), topic, setup.memory().prefetchBytes());
+        decoding = new TableValueDecoder(setup.registry(), topic, job.subject());
+        report = new TableReport(IcebergTableStatus.unread(job.destination().nameOf(topic)), Map.of());
+        maintenanceDueNs = System.nanoTime()
+                + Math.min(
+                        FIRST_MAINTENANCE.toNanos(), job.maintenanceInterval().toNanos());
     }
 
     TableReport report() {
@@ -119,44 +121,44 @@ final class TableTask implements Runnable {
 
     @Override
     public void run() {
-        try (LakeCatalog catalog = setup.catalogOf(topic);
+        try (IcebergTableCatalog catalog = setup.catalogOf(topic);
                 source) {
             while (!isStopping() && !(job.isUntilEnd() && isAtEnd)) {
                 tryRound(catalog);
             }
         } catch (IOException | RuntimeException | InterruptedException | LinkageError | StackOverflowError fatal) {
-            tell(State.STOPPED, FailureText.of(fatal));
+            reportState(State.STOPPED, TableFailureFormatter.of(fatal));
         }
     }
 
-    private void tryRound(LakeCatalog catalog) throws InterruptedException {
+    private void tryRound(IcebergTableCatalog catalog) throws InterruptedException {
         try {
             round(catalog);
         } catch (IOException | RuntimeException failed) {
             LOG.debug("a round of topic {} has failed", topic, failed);
-            pause(State.WAITING, FailureText.of(failed));
+            backOff(State.WAITING, TableFailureFormatter.of(failed));
         }
     }
 
-    private void round(LakeCatalog catalog) throws IOException, InterruptedException {
-        TopicFacts facts = source.describe();
-        LakeTable table = catalog.load(facts.origin());
-        show(table, facts);
-        goal.see(facts);
+    private void round(IcebergTableCatalog catalog) throws IOException, InterruptedException {
+        TableSourceTopicState facts = source.describe();
+        IcebergTable table = catalog.load(facts.origin());
+        updateReport(table, facts);
+        goal.update(facts);
         switch (core.begin(table.position(), facts)) {
-            case CommitCore.Stop stopped -> pause(State.STOPPED, stopped.reason());
-            case CommitCore.Wait waiting -> pause(State.WAITING, waiting.reason());
-            case CommitCore.ReadFrom start -> {
+            case TableCommitCore.Stop stopped -> backOff(State.STOPPED, stopped.reason());
+            case TableCommitCore.Wait waiting -> backOff(State.WAITING, waiting.reason());
+            case TableCommitCore.ReadFrom start -> {
                 source.startAt(facts.origin(), start.marks());
                 proven = new HashMap<>(start.marks());
                 transfer(table, facts);
-                keepInOrder(catalog, facts);
+                maintainIfDue(catalog, facts);
             }
         }
     }
 
-    private void transfer(LakeTable table, TopicFacts facts) throws IOException, InterruptedException {
-        HeldRound round = new HeldRound();
+    private void transfer(IcebergTable table, TableSourceTopicState facts) throws IOException, InterruptedException {
+        TableRecordBuffer round = new TableRecordBuffer();
         boolean hasCaughtUp;
         Optional<LograftException> readError = Optional.empty();
         try {
@@ -172,7 +174,7 @@ final class TableTask implements Runnable {
                     core.end(round.sizeBytes() == 0 ? Optional.of(facts.origin()) : source.origin());
             if (commit.isPresent()) {
                 commit(table, commit.get(), round);
-                show(table, facts);
+                updateReport(table, facts);
             }
         } finally {
             setup.memory().hold(-round.sizeBytes());
@@ -182,12 +184,12 @@ final class TableTask implements Runnable {
         }
         failure = "";
         failureCount = 0;
-        tellObstacle(facts);
+        reportBlockedReason(facts);
         isAtEnd |= hasCaughtUp && goal.left(proven) == 0;
     }
 
     /** Returns true if the backlog has been read. */
-    private boolean read(HeldRound round, TopicFacts facts) {
+    private boolean read(TableRecordBuffer round, TableSourceTopicState facts) {
         long startNs = System.nanoTime();
         if (backlog < 0) {
             backlog = goal.left(source.marks());
@@ -203,42 +205,45 @@ final class TableTask implements Runnable {
             }
             if (nowNs - checkedNs >= Duration.ofSeconds(1).toNanos()) {
                 checkedNs = nowNs;
-                tellObstacle(facts);
+                reportBlockedReason(facts);
             }
             poll(round);
         }
     }
 
-    private boolean hasCaughtUp(TopicFacts facts, long readingNs) {
-        Map<Integer, ReadMark> marks = source.marks();
+    private boolean hasCaughtUp(TableSourceTopicState facts, long readingNs) {
+        Map<Integer, TableSourceOffset> marks = source.marks();
         // A partition without a leader has an unknown end.
         backlogLeft = goal.left(marks) + facts.offlinePartition().stream().count();
-        return backlogLeft == 0 && (!goal.isInDoubt(marks) || readingNs >= VERDICT_WAIT.toNanos());
+        return backlogLeft == 0 && (!goal.mayBeTruncated(marks) || readingNs >= TRUNCATION_WAIT.toNanos());
     }
 
-    private void poll(HeldRound round) {
+    private void poll(TableRecordBuffer round) {
         long bytesBefore = round.sizeBytes();
         try {
-            source.poll(POLL).forEach(record -> round.add(HeldRound.Entry.of(record)));
+            source.poll(POLL).forEach(record -> round.add(TableRecordBuffer.Entry.of(record)));
         } catch (LograftException failed) {
-            TopicSource.Divergence divergence =
-                    TopicSource.Divergence.in(failed).orElseThrow(() -> failed);
+            TableSourceTopicReader.Divergence divergence =
+                    TableSourceTopicReader.Divergence.in(failed).orElseThrow(() -> failed);
             core.reached(source.marks());
-            ReadMark again = core.diverged(divergence.partition(), divergence.offset());
+            TableSourceOffset again = core.diverged(divergence.partition(), divergence.offset());
             source.seek(divergence.partition(), again);
             proven.merge(
-                    divergence.partition(), again, BinaryOperator.minBy(Comparator.comparingLong(ReadMark::offset)));
+                    divergence.partition(),
+                    again,
+                    BinaryOperator.minBy(Comparator.comparingLong(TableSourceOffset::offset)));
         } finally {
             setup.memory().hold(round.sizeBytes() - bytesBefore);
         }
     }
 
-    private void commit(LakeTable table, TableCommit commit, HeldRound round) throws IOException, InterruptedException {
+    private void commit(IcebergTable table, TableCommit commit, TableRecordBuffer round)
+            throws IOException, InterruptedException {
         setup.memory().writers().acquire();
-        RoundWriter writer;
+        IcebergRowWriter writer;
         List<DataFile> files;
         try {
-            writer = new RoundWriter(table, decoding, Instant.now());
+            writer = new IcebergRowWriter(table, decoding, Instant.now());
             files = writer.write(round);
         } finally {
             setup.memory().writers().release();
@@ -250,50 +255,52 @@ final class TableTask implements Runnable {
         }
     }
 
-    private void keepInOrder(LakeCatalog catalog, TopicFacts facts) throws InterruptedException {
-        boolean isDue = System.nanoTime() - upkeepDueNs >= 0 || (job.isUntilEnd() && isAtEnd);
-        if (!isDue || job.upkeepInterval().isZero() || isStopping()) {
+    private void maintainIfDue(IcebergTableCatalog catalog, TableSourceTopicState facts) throws InterruptedException {
+        boolean isDue = System.nanoTime() - maintenanceDueNs >= 0 || (job.isUntilEnd() && isAtEnd);
+        if (!isDue || job.maintenanceInterval().isZero() || isStopping()) {
             return;
         }
         setup.memory().writers().acquire();
         try {
-            TableUpkeep.run(catalog.load(facts.origin()), InstantSource.system());
-            upkeepFailure = "";
+            IcebergTableMaintenance.run(catalog.load(facts.origin()), InstantSource.system());
+            maintenanceFailure = "";
         } catch (IOException | RuntimeException failed) {
-            upkeepFailure = "the upkeep has failed, and will be tried again: " + FailureText.of(failed);
+            maintenanceFailure = "the upkeep has failed, and will be tried again: " + TableFailureFormatter.of(failed);
         } finally {
             setup.memory().writers().release();
         }
-        upkeepDueNs = System.nanoTime() + job.upkeepInterval().toNanos();
-        tellObstacle(facts);
+        maintenanceDueNs = System.nanoTime() + job.maintenanceInterval().toNanos();
+        reportBlockedReason(facts);
     }
 
-    private void pause(State state, String reason) throws InterruptedException {
+    private void backOff(State state, String reason) throws InterruptedException {
         source.close();
         failure = state == State.WAITING ? reason : "";
         failureCount++;
         if (job.isUntilEnd() && (state == State.STOPPED || failureCount == FAILURES_MAX)) {
-            tell(State.STOPPED, reason);
+            reportState(State.STOPPED, reason);
             stop();
             return;
         }
-        tell(state, reason);
-        long pauseMs = Math.min(PAUSE_MAX.toMillis(), 500L << Math.min(failureCount, 10));
+        reportState(state, reason);
+        long pauseMs = Math.min(BACKOFF_MAX.toMillis(), 500L << Math.min(failureCount, 10));
         var unused = stop.await(pauseMs, TimeUnit.MILLISECONDS);
     }
 
     /** Reports why the round is blocked, or else that the table is running. */
-    private void tellObstacle(TopicFacts facts) {
+    private void reportBlockedReason(TableSourceTopicState facts) {
         Optional.of(failure)
                 .filter(reason -> !reason.isEmpty())
                 .or(source::readFailure)
                 .or(() -> facts.offlinePartition().stream()
                         .mapToObj(partition -> "partition " + partition + " has no leader")
                         .findFirst())
-                .ifPresentOrElse(reason -> tell(State.WAITING, reason), () -> tell(State.RUNNING, upkeepFailure));
+                .ifPresentOrElse(
+                        reason -> reportState(State.WAITING, reason),
+                        () -> reportState(State.RUNNING, maintenanceFailure));
     }
 
-    private void tell(State state, String reason) {
+    private void reportState(State state, String reason) {
         boolean isFinal = state == State.STOPPED && job.isUntilEnd();
         if (!reason.isEmpty() && !reason.equals(report.note().reason()) && !isFinal) {
             setup.warnings().accept(topic + ": " + reason);
@@ -301,11 +308,11 @@ final class TableTask implements Runnable {
         report = report.in(state, reason);
     }
 
-    private void show(LakeTable table, TopicFacts facts) {
+    private void updateReport(IcebergTable table, TableSourceTopicState facts) {
         TablePosition position = table.position();
-        TableNote last = report.note();
+        IcebergTableStatus last = report.note();
         report = new TableReport(
-                new TableNote(
+                new IcebergTableStatus(
                         last.table(),
                         last.state(),
                         last.reason(),

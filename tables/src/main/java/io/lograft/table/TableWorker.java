@@ -2,12 +2,12 @@ package io.lograft.table;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
-import io.lograft.cli.table.TableJob;
-import io.lograft.cli.table.TableNote;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.TextTable;
+import io.lograft.cli.table.IcebergExportJob;
+import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.client.Lograft;
-import io.lograft.table.commit.CommitCore;
+import io.lograft.table.commit.TableCommitCore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,31 +30,31 @@ final class TableWorker {
 
     private record Written(String topic, String table, long rows, long errorRows) {}
 
-    private final TableSetup setup;
-    private final TableJob job;
-    private final WorkerGroup group;
+    private final TableWorkerContext setup;
+    private final IcebergExportJob job;
+    private final TableWorkerGroupMember group;
     private final Map<String, Running> running = new TreeMap<>();
-    private final Map<String, CommitCore> cores = new HashMap<>();
+    private final Map<String, TableCommitCore> cores = new HashMap<>();
     private volatile boolean isSignalled;
 
-    private TableWorker(TableSetup setup, WorkerGroup group) {
+    private TableWorker(TableWorkerContext setup, TableWorkerGroupMember group) {
         this.setup = setup;
         this.job = setup.job();
         this.group = group;
     }
 
-    static Result run(TableJob job, CliContext context) throws IOException {
+    static CommandResult run(IcebergExportJob job, CliContext context) throws IOException {
         try (Lograft cluster = context.connect();
-                TableSetup setup = TableSetup.of(job, context, cluster);
-                WorkerGroup group = new WorkerGroup(cluster, job);
-                BackfillProgress progress = new BackfillProgress(context.err())) {
+                TableWorkerContext setup = TableWorkerContext.of(job, context, cluster);
+                TableWorkerGroupMember group = new TableWorkerGroupMember(cluster, job);
+                TableBackfillProgress progress = new TableBackfillProgress(context.err())) {
             TableWorker worker = new TableWorker(setup, group);
-            context.end().onSignal(() -> worker.isSignalled = true, STOP_WAIT, () -> {});
+            context.gracefulExit().onSignal(() -> worker.isSignalled = true, STOP_WAIT, () -> {});
             return worker.work(progress);
         }
     }
 
-    private Result work(BackfillProgress progress) {
+    private CommandResult work(TableBackfillProgress progress) {
         try {
             // A job must not depend on a member that may be dead, so it writes all its topics. The commit fences it.
             if (job.isUntilEnd()) {
@@ -62,11 +62,11 @@ final class TableWorker {
             }
             while (!(isEnding()
                     && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
-                Set<String> assigned = group.serve(TURN);
+                Set<String> assigned = group.poll(TURN);
                 if (isSignalled) {
                     tasks().forEach(TableTask::stop);
                 } else if (!job.isUntilEnd()) {
-                    follow(assigned);
+                    applyAssignment(assigned);
                 }
                 running.forEach((topic, one) -> {
                     if (assigned.contains(topic)) {
@@ -88,7 +88,7 @@ final class TableWorker {
     }
 
     /** Starts and stops tasks to match the assignment. A task that has failed is kept, with its reason. */
-    private void follow(Set<String> assigned) {
+    private void applyAssignment(Set<String> assigned) {
         running.forEach((topic, one) -> {
             if (!assigned.contains(topic)) {
                 one.task().stop();
@@ -100,7 +100,8 @@ final class TableWorker {
     }
 
     private void start(String topic) {
-        CommitCore core = cores.computeIfAbsent(topic, first -> new CommitCore(job.adoption(), job.acceptsGaps()));
+        TableCommitCore core =
+                cores.computeIfAbsent(topic, first -> new TableCommitCore(job.adoption(), job.acceptsGaps()));
         TableTask task = new TableTask(setup, topic, core);
         running.put(
                 topic,
@@ -113,12 +114,12 @@ final class TableWorker {
      * Publishes the final reports. That may need a rebalance, which waits for the session timeout of a killed worker.
      */
     private void publishLastReports() {
-        Duration patience = isSignalled ? Duration.ofSeconds(2) : WorkerGroup.SESSION.plusSeconds(5);
+        Duration timeout = isSignalled ? Duration.ofSeconds(2) : TableWorkerGroupMember.SESSION.plusSeconds(5);
         long startNs = System.nanoTime();
         while (!running.entrySet().stream()
                 .allMatch(
                         one -> group.publish(one.getKey(), one.getValue().task().report()))) {
-            if (System.nanoTime() - startNs > patience.toNanos()) {
+            if (System.nanoTime() - startNs > timeout.toNanos()) {
                 setup.warnings()
                         .accept("table status may be out of date, because group " + job.group()
                                 + " has not taken the last offsets"
@@ -127,20 +128,20 @@ final class TableWorker {
                                         .orElse(""));
                 return;
             }
-            group.serve(TURN);
+            group.poll(TURN);
         }
     }
 
-    private Result result() {
+    private CommandResult result() {
         List<Written> tables = running.entrySet().stream()
                 .map(one -> {
-                    TableNote note = one.getValue().task().report().note();
+                    IcebergTableStatus note = one.getValue().task().report().note();
                     return new Written(one.getKey(), note.table(), note.rows(), note.errorRows());
                 })
                 .toList();
-        Table text = new Table("TOPIC", "ROWS", "ERRORS", "TABLE");
+        TextTable text = new TextTable("TOPIC", "ROWS", "ERRORS", "TABLE");
         tables.forEach(one -> text.row(one.topic(), one.rows(), one.errorRows(), one.table()));
-        return Result.of(tables, text).then(this::failUnlessAtEnd);
+        return CommandResult.of(tables, text).then(this::failUnlessAtEnd);
     }
 
     private void failUnlessAtEnd() {

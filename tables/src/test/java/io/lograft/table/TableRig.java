@@ -7,8 +7,8 @@ import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
-import io.lograft.table.decode.ValueDecoding;
-import io.lograft.table.lake.LakeTable;
+import io.lograft.table.decode.TableValueDecoder;
+import io.lograft.table.lake.IcebergTable;
 import io.lograft.table.lake.TestLake;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +30,7 @@ final class TableRig {
     boolean isRegistryDown;
 
     private final List<ParsedSchema> schemas = new ArrayList<>();
-    private HeldRound round = new HeldRound();
+    private TableRecordBuffer round = new TableRecordBuffer();
     private long offset;
 
     /** The following values have this schema. */
@@ -56,20 +56,20 @@ final class TableRig {
     }
 
     TableRig raw(byte[] value) {
-        return add(new HeldRound.Entry(0, offset, 0, 0, null, value, List.of()));
+        return add(new TableRecordBuffer.Entry(0, offset, 0, 0, null, value, List.of()));
     }
 
-    TableRig add(HeldRound.Entry entry) {
+    TableRig add(TableRecordBuffer.Entry entry) {
         round.add(entry);
         offset++;
         return this;
     }
 
     List<DataFile> commit() throws IOException {
-        LakeTable table = lake.load();
-        ValueDecoding decoding = new ValueDecoding(SchemaFinder.of(this::answer), "orders", subject);
-        List<DataFile> files = new RoundWriter(table, decoding, TestLake.NOW).write(round);
-        round = new HeldRound();
+        IcebergTable table = lake.load();
+        TableValueDecoder decoding = new TableValueDecoder(SchemaFinder.of(this::answer), "orders", subject);
+        List<DataFile> files = new IcebergRowWriter(table, decoding, TestLake.NOW).write(round);
+        round = new TableRecordBuffer();
         table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);
         return files;
     }

@@ -1,2 +1,2 @@
-/** The benchmark cases. {@code CaseCatalog} lists them, and the other classes implement their steps. */
+/** The benchmark cases. {@code BenchCaseCatalog} lists them, and the other classes implement their steps. */
 package io.lograft.bench.cases;

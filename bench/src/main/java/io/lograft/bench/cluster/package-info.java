@@ -1,5 +1,5 @@
 /**
  * Runs the Kafka and Lograft broker processes of the benchmark, with simulated disks and network links.
- * {@code Workbench} terminates them all.
+ * {@code BenchEnvironment} terminates them all.
  */
 package io.lograft.bench.cluster;

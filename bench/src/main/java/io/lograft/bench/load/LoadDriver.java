@@ -18,7 +18,7 @@ public interface LoadDriver extends Closeable {
         public static final Batching LARGE = new Batching(128 << 10, 5, "none");
 
         /** The defaults of Kafka's producer. */
-        public static final Batching USUAL = new Batching(16 << 10, 5, "none");
+        public static final Batching DEFAULT = new Batching(16 << 10, 5, "none");
 
         public static final Batching NO_LINGER = new Batching(16 << 10, 0, "none");
 

@@ -1,6 +1,6 @@
 package io.lograft.bench.run;
 
-import io.lograft.bench.cluster.BrokerSetup;
+import io.lograft.bench.cluster.BenchClusterSpec;
 import java.util.List;
 
 /**
@@ -11,11 +11,11 @@ import java.util.List;
  */
 public record BenchCase(
         String name,
-        BrokerSetup shape,
+        BenchClusterSpec shape,
         Steps steps,
-        List<Contender> contenders,
+        List<BenchmarkedSystem> contenders,
         int rounds,
-        WarmUpPlan warmUp,
+        BenchWarmUpPlan warmUp,
         int seconds,
         List<String> after) {
 
@@ -25,13 +25,13 @@ public record BenchCase(
     }
 
     /** A case with a warm-up and three rounds, for all contenders. */
-    public static BenchCase of(String name, BrokerSetup shape, Steps steps) {
-        WarmUpPlan warmUp = new WarmUpPlan(WarmUpPlan.When.ALWAYS, steps);
-        return new BenchCase(name, shape, steps, List.of(Contender.values()), 3, warmUp, 0, List.of());
+    public static BenchCase of(String name, BenchClusterSpec shape, Steps steps) {
+        BenchWarmUpPlan warmUp = new BenchWarmUpPlan(BenchWarmUpPlan.When.ALWAYS, steps);
+        return new BenchCase(name, shape, steps, List.of(BenchmarkedSystem.values()), 3, warmUp, 0, List.of());
     }
 
-    public BenchCase only(Contender... allowed) {
-        List<Contender> left =
+    public BenchCase only(BenchmarkedSystem... allowed) {
+        List<BenchmarkedSystem> left =
                 contenders.stream().filter(List.of(allowed)::contains).toList();
         return new BenchCase(name, shape, steps, left, rounds, warmUp, seconds, after);
     }
@@ -41,7 +41,7 @@ public record BenchCase(
     }
 
     public BenchCase withoutWarmUp() {
-        return with(new WarmUpPlan(WarmUpPlan.When.NEVER, steps));
+        return with(new BenchWarmUpPlan(BenchWarmUpPlan.When.NEVER, steps));
     }
 
     public BenchCase warmedIfCold() {
@@ -49,10 +49,10 @@ public record BenchCase(
     }
 
     public BenchCase warmedIfCold(Steps load) {
-        return with(new WarmUpPlan(WarmUpPlan.When.IF_COLD, load));
+        return with(new BenchWarmUpPlan(BenchWarmUpPlan.When.IF_COLD, load));
     }
 
-    private BenchCase with(WarmUpPlan plan) {
+    private BenchCase with(BenchWarmUpPlan plan) {
         return new BenchCase(name, shape, steps, contenders, rounds, plan, seconds, after);
     }
 

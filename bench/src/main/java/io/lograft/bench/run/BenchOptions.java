@@ -58,12 +58,12 @@ public record BenchOptions(Map<String, String> variables) {
     /** Whether all systems are measured as the manual describes it, so that the results are fit for it. */
     public boolean isStandard() {
         return Stream.of("WARM_UP", "RECORDS", "WINDOW", "RATES").noneMatch(this::has)
-                && systems().size() == Contender.values().length
+                && systems().size() == BenchmarkedSystem.values().length
                 && number("SCALE", 100) == 100;
     }
 
     /** Whether the run is a standard one that leaves out no case. */
-    public boolean isWhole() {
+    public boolean isFullRun() {
         return isStandard() && !has("CASES");
     }
 
@@ -74,7 +74,7 @@ public record BenchOptions(Map<String, String> variables) {
         boolean staysCold = text("WARM_UP", isSmoke ? "no" : "").equals("no");
         List<BenchCase> selected = cases.stream()
                 .filter(each -> names.matcher(each.name()).find())
-                .map(each -> each.only(systems().toArray(Contender[]::new))
+                .map(each -> each.only(systems().toArray(BenchmarkedSystem[]::new))
                         .withRounds(number("RUNS", isSmoke ? 1 : each.rounds())))
                 .map(each -> staysCold ? each.withoutWarmUp() : each)
                 .filter(each -> !each.contenders().isEmpty())
@@ -86,9 +86,9 @@ public record BenchOptions(Map<String, String> variables) {
         return selected;
     }
 
-    private Set<Contender> systems() {
+    private Set<BenchmarkedSystem> systems() {
         return words("SYSTEMS", text("KAFKA_PEER", "").equals("none") ? "Lograft SDK" : "Kafka Lograft SDK").stream()
-                .map(word -> Stream.of(Contender.values())
+                .map(word -> Stream.of(BenchmarkedSystem.values())
                         .filter(contender -> contender.shortName.equals(word))
                         .findFirst()
                         .orElseThrow(() ->

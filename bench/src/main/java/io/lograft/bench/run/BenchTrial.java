@@ -1,13 +1,13 @@
 package io.lograft.bench.run;
 
-import io.lograft.bench.cluster.BrokerSet;
-import io.lograft.bench.cluster.LograftBrokerSet;
+import io.lograft.bench.cluster.BenchCluster;
+import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.cluster.BenchTopicAdmin;
+import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.cluster.ProcessUsage;
-import io.lograft.bench.cluster.TopicKeeper;
-import io.lograft.bench.cluster.Workbench;
+import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.load.KafkaLoadDriver;
 import io.lograft.bench.load.LoadDriver;
-import io.lograft.bench.load.PacedLoad;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
 import java.io.Closeable;
@@ -33,10 +33,10 @@ public final class BenchTrial {
     /** Brokers delete a topic's files after they have responded, which must not affect the next trial. */
     private static final Duration DELETION = Duration.ofMillis(600);
 
-    private final Workbench workbench;
+    private final BenchEnvironment workbench;
     private final BenchOptions options;
-    private final LiveClusters clusters;
-    private final Contender contender;
+    private final RunningBenchClusters clusters;
+    private final BenchmarkedSystem contender;
     private final Map<String, Double> figures = new LinkedHashMap<>();
     private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
     private final Set<String> ownTopics = new HashSet<>();
@@ -52,14 +52,18 @@ public final class BenchTrial {
         void fill(String topic) throws Exception;
     }
 
-    BenchTrial(Workbench workbench, BenchOptions options, LiveClusters clusters, Contender contender) {
+    BenchTrial(
+            BenchEnvironment workbench,
+            BenchOptions options,
+            RunningBenchClusters clusters,
+            BenchmarkedSystem contender) {
         this.workbench = workbench;
         this.options = options;
         this.clusters = clusters;
         this.contender = contender;
     }
 
-    public Workbench workbench() {
+    public BenchEnvironment workbench() {
         return workbench;
     }
 
@@ -67,16 +71,16 @@ public final class BenchTrial {
         return options;
     }
 
-    public BrokerSet brokers() throws Exception {
+    public BenchCluster brokers() throws Exception {
         return clusters.of(contender);
     }
 
-    public LograftBrokerSet lograft() throws Exception {
-        return (LograftBrokerSet) clusters.of(Contender.SDK);
+    public LograftBenchCluster lograft() throws Exception {
+        return (LograftBenchCluster) clusters.of(BenchmarkedSystem.SDK);
     }
 
-    public BrokerSet kafka() throws Exception {
-        return clusters.of(Contender.KAFKA);
+    public BenchCluster kafka() throws Exception {
+        return clusters.of(BenchmarkedSystem.KAFKA);
     }
 
     /** Deletes the cluster, so that the next use starts a new one. */
@@ -88,8 +92,10 @@ public final class BenchTrial {
 
     public LoadDriver driver() throws Exception {
         if (driver == null) {
-            driver =
-                    own(contender == Contender.SDK ? new SdkLoadDriver(lograft().grpcAddresses()) : kafkaClient());
+            driver = closeAtEnd(
+                    contender == BenchmarkedSystem.SDK
+                            ? new SdkLoadDriver(lograft().grpcAddresses())
+                            : kafkaClient());
         }
         return driver;
     }
@@ -100,7 +106,7 @@ public final class BenchTrial {
     }
 
     /** Closes the resource at the end of the trial. */
-    public <T extends Closeable> T own(T resource) {
+    public <T extends Closeable> T closeAtEnd(T resource) {
         resources.push(resource);
         return resource;
     }
@@ -120,7 +126,7 @@ public final class BenchTrial {
 
     /** A topic that all rounds of the case use. The first of them creates and fills it. */
     public String sharedTopic(int partitions, Map<String, String> settings, Filling filling) throws Exception {
-        TopicKeeper topics = brokers().topics();
+        BenchTopicAdmin topics = brokers().topics();
         Optional<String> existing = topics.names().stream()
                 .filter(name -> name.startsWith("shared-"))
                 .findFirst();
@@ -138,7 +144,7 @@ public final class BenchTrial {
     }
 
     /** Notes how many milliseconds a phase takes. */
-    public void time(String name, PacedLoad.Phase phase) throws Exception {
+    public void time(String name, FixedRateLoad.Phase phase) throws Exception {
         long startNs = System.nanoTime();
         phase.run();
         figure(name + ", ms", (System.nanoTime() - startNs) / 1e6);

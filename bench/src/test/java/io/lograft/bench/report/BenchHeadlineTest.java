@@ -2,7 +2,7 @@ package io.lograft.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.bench.cases.CaseCatalog;
+import io.lograft.bench.cases.BenchCaseCatalog;
 import io.lograft.bench.run.BenchCase;
 import io.lograft.bench.run.BenchOptions;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class BenchHeadlineTest {
 
     @Test
     void theDefaultRunHasTheCaseOfEachHeadline() {
-        assertThat(new CaseCatalog(new BenchOptions(Map.of())).of(CaseCatalog.DEFAULT))
+        assertThat(new BenchCaseCatalog(new BenchOptions(Map.of())).of(BenchCaseCatalog.DEFAULT))
                 .map(BenchCase::name)
                 .containsAll(
                         BenchHeadline.ALL.stream().map(BenchHeadline::caseName).toList());

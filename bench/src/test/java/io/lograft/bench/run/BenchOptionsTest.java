@@ -3,7 +3,7 @@ package io.lograft.bench.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.bench.cases.CaseCatalog;
+import io.lograft.bench.cases.BenchCaseCatalog;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,10 +15,10 @@ final class BenchOptionsTest {
 
         assertThat(select(options)).singleElement().satisfies(only -> {
             assertThat(only.name()).isEqualTo("write 1 KiB, lz4");
-            assertThat(only.contenders()).containsExactly(Contender.KAFKA, Contender.SDK);
+            assertThat(only.contenders()).containsExactly(BenchmarkedSystem.KAFKA, BenchmarkedSystem.SDK);
             assertThat(only.rounds()).isEqualTo(7);
         });
-        assertThat(options.isWhole()).isFalse();
+        assertThat(options.isFullRun()).isFalse();
     }
 
     @Test
@@ -31,9 +31,9 @@ final class BenchOptionsTest {
 
     @Test
     void aSmokeRunDoesNotWriteTheManual() {
-        assertThat(new BenchOptions(Map.of("RUNS", "5")).isWhole()).isTrue();
-        assertThat(new BenchOptions(Map.of("SCALE", "5")).isWhole()).isFalse();
-        assertThat(new BenchOptions(Map.of("RECORDS", "5")).isWhole()).isFalse();
+        assertThat(new BenchOptions(Map.of("RUNS", "5")).isFullRun()).isTrue();
+        assertThat(new BenchOptions(Map.of("SCALE", "5")).isFullRun()).isFalse();
+        assertThat(new BenchOptions(Map.of("RECORDS", "5")).isFullRun()).isFalse();
     }
 
     @Test
@@ -61,6 +61,6 @@ final class BenchOptionsTest {
     }
 
     private static List<BenchCase> select(BenchOptions options) {
-        return options.select(new CaseCatalog(options).of(CaseCatalog.DEFAULT));
+        return options.select(new BenchCaseCatalog(options).of(BenchCaseCatalog.DEFAULT));
     }
 }

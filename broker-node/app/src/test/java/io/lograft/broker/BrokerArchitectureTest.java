@@ -12,7 +12,7 @@ import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
@@ -34,7 +34,8 @@ final class BrokerArchitectureTest {
     private static final DescribedPredicate<JavaClass> CORES_OF_THE_CONTROLLER = DescribedPredicate.describe(
             "decide for the controller",
             type -> type.getName()
-                    .matches(".*\\.controller\\.(BrokerLiveness|VoterRules|VoterWatch|LeaderReturn)(\\$.*)?"));
+                    .matches(
+                            ".*\\.controller\\.(BrokerLiveness|VoterRules|StalledVoterMonitor|PreferredLeaderScheduler)(\\$.*)?"));
 
     /** How a mirror's shell reaches its source. It stands beside the cores because they use its values. */
     private static final String PORTS = ".*\\.mirror\\.SourceCluster";
@@ -56,7 +57,7 @@ final class BrokerArchitectureTest {
                     "java.util.zip")
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
             .or(JavaClass.Predicates.simpleName("ReplicaSpec"))
-            .or(JavaClass.Predicates.equivalentTo(RefusedException.class))
+            .or(JavaClass.Predicates.equivalentTo(RequestFailedException.class))
             .or(HasName.Predicates.nameMatching(".*\\.report\\.Json(\\$.*)?"));
 
     // ---- purity

@@ -1,6 +1,6 @@
 package io.lograft.cli.broker;
 
-import io.lograft.broker.app.logging.OutputRotation;
+import io.lograft.broker.app.logging.StdoutFileRotator;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class BrokerLauncher {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         String flags = System.getProperty(FLAGS_PROPERTY, "");
         command.addAll(flags.isBlank() ? DEFAULT_FLAGS : flags.lines().toList());
-        command.add("-D" + OutputRotation.FILE_PROPERTY + "=" + output);
+        command.add("-D" + StdoutFileRotator.FILE_PROPERTY + "=" + output);
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
         command.add(BrokerMain.class.getName());

@@ -4,27 +4,27 @@ import io.lograft.broker.app.BrokerNode;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
-import io.lograft.broker.app.config.ConfigReading;
-import io.lograft.broker.app.config.KafkaServerFile;
-import io.lograft.broker.app.config.OwnMachine;
-import io.lograft.broker.app.disk.DirectoryLayout;
-import io.lograft.broker.app.disk.StartFailure;
-import io.lograft.broker.app.listeners.OpenListeners;
+import io.lograft.broker.app.config.KafkaServerProperties;
+import io.lograft.broker.app.config.LoadedBrokerConfig;
+import io.lograft.broker.app.config.LocalMachine;
+import io.lograft.broker.app.disk.BrokerDirectoryLayout;
+import io.lograft.broker.app.disk.StartupErrorFormatter;
+import io.lograft.broker.app.listeners.InsecureListenerGuard;
 import io.lograft.broker.app.listeners.PortTakenException;
 import io.lograft.broker.app.logging.LoggingSettings;
 import io.lograft.broker.app.logging.LoggingSetup;
-import io.lograft.broker.app.logging.OutputRotation;
+import io.lograft.broker.app.logging.StdoutFileRotator;
 import io.lograft.broker.app.member.BrokerRefusedException;
 import io.lograft.broker.app.process.ProcessState;
-import io.lograft.broker.app.process.Resources;
-import io.lograft.broker.host.LastDirectoryException;
+import io.lograft.broker.app.process.ThreadPoolSizing;
+import io.lograft.broker.host.LastDirectoryFailedException;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.KafkaOptions;
-import io.lograft.cli.Patience;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.Deadline;
+import io.lograft.cli.KafkaOptsVariable;
 import io.lograft.cli.ProcessLocale;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.broker.BackgroundStart.Return;
+import io.lograft.cli.broker.BrokerDaemonStarter.Return;
 import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.record.Compression;
 import java.io.IOException;
@@ -56,7 +56,7 @@ public final class BrokerMain {
     /** Starts a broker, which runs until it is closed. */
     interface NodeFactory {
         /** Returns once the broker has started. It reports readiness separately, on its HTTP port. */
-        AutoCloseable start(ConfigReading reading) throws Exception;
+        AutoCloseable start(LoadedBrokerConfig reading) throws Exception;
     }
 
     private final Map<String, String> environment;
@@ -76,23 +76,23 @@ public final class BrokerMain {
     }
 
     /** Runs a broker command that {@code Main} has parsed, and exits the JVM. */
-    static void takeOver(BrokerArguments arguments) {
-        becomeBroker(main -> main.reporting(() -> main.runOwn(arguments)));
+    static void runAndExit(BrokerArguments arguments) {
+        becomeBroker(main -> main.runReportingErrors(() -> main.runBrokerCommand(arguments)));
     }
 
     private static void becomeBroker(ToIntFunction<BrokerMain> command) {
         ProcessLocale.useEnglish();
         LoggingSetup.forBroker();
-        NodeFactory nodes = reading -> BrokerNode.start(reading, BrokerMain::die);
-        ResultStream out = ResultStream.standard();
+        NodeFactory nodes = reading -> BrokerNode.start(reading, BrokerMain::halt);
+        CommandOutputStream out = CommandOutputStream.standard();
         int status = command.applyAsInt(new BrokerMain(System.getenv(), nodes, out, System.err));
-        Runtime.getRuntime().exit(delivered(out, status, System.err));
+        Runtime.getRuntime().exit(flushOutput(out, status, System.err));
     }
 
     /** Flushes the output, and returns the exit status, which is at least 1 if the flush failed. */
-    static int delivered(ResultStream out, int status, PrintStream err) {
+    static int flushOutput(CommandOutputStream out, int status, PrintStream err) {
         try {
-            out.deliver();
+            out.flushChecked();
             return status;
         } catch (CliFailure unwritten) {
             err.println("error: " + unwritten.code() + ": " + unwritten.getMessage());
@@ -104,12 +104,12 @@ public final class BrokerMain {
      * Halts the JVM after a fatal error, such as a broken invariant, a failed disk or a refusal by the cluster. The
      * other brokers take over.
      */
-    private static void die(Throwable broken) {
-        Runtime.getRuntime().halt(lastWords(broken, System.err));
+    private static void halt(Throwable broken) {
+        Runtime.getRuntime().halt(reportFatalError(broken, System.err));
     }
 
     /** Says why the process ends, and returns the exit status. */
-    static int lastWords(Throwable broken, PrintStream err) {
+    static int reportFatalError(Throwable broken, PrintStream err) {
         if (broken instanceof BrokerRefusedException refused) {
             err.println("error: " + oneLine(refused.getMessage()));
             return 1;
@@ -118,24 +118,24 @@ public final class BrokerMain {
             err.println("error: PORT_TAKEN: " + oneLine(taken.getMessage()));
             return 1;
         }
-        if (broken instanceof LastDirectoryException failed) {
+        if (broken instanceof LastDirectoryFailedException failed) {
             err.println("error: STORAGE_ERROR: " + oneLine(failed.getMessage()));
             return 1;
         }
         log().error("this broker is exiting", broken);
-        err.println("error: " + StartFailure.code(broken) + ": this broker is exiting: "
-                + oneLine(StartFailure.describe(broken)));
+        err.println("error: " + StartupErrorFormatter.code(broken) + ": this broker is exiting: "
+                + oneLine(StartupErrorFormatter.describe(broken)));
         return 3;
     }
 
     /** Runs one command and returns its exit status; a broker in the foreground returns only by the end of the JVM. */
     int run(List<String> args) {
         String command = args.isEmpty() ? "" : args.get(0);
-        return reporting(() -> switch (command) {
-            case "kafka-server-start.sh" -> startKafkas(args.subList(1, args.size()));
+        return runReportingErrors(() -> switch (command) {
+            case "kafka-server-start.sh" -> startFromKafkaConfig(args.subList(1, args.size()));
             case "kafka-server-stop.sh" ->
                 new KafkaServerStop(System.getProperty("lograft.home", ""), out, err).run(args.subList(1, args.size()));
-            default -> runOwn(args);
+            default -> runBrokerCommand(args);
         });
     }
 
@@ -144,7 +144,7 @@ public final class BrokerMain {
         int run() throws ConfigException, IOException, InterruptedException;
     }
 
-    private int reporting(Work work) {
+    private int runReportingErrors(Work work) {
         try {
             return work.run();
         } catch (ConfigException e) {
@@ -152,14 +152,14 @@ public final class BrokerMain {
         } catch (CliFailure e) {
             return fail(e.code(), e.getMessage());
         } catch (IOException e) {
-            return fail("STORAGE_ERROR", StartFailure.describe(e));
+            return fail("STORAGE_ERROR", StartupErrorFormatter.describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return fail("UNAVAILABLE", "interrupted");
         }
     }
 
-    private int runOwn(List<String> args) throws ConfigException, IOException, InterruptedException {
+    private int runBrokerCommand(List<String> args) throws ConfigException, IOException, InterruptedException {
         BrokerArguments arguments;
         try {
             arguments = BrokerArguments.parse(args);
@@ -168,24 +168,24 @@ public final class BrokerMain {
             err.println("Try 'lograft broker start --help'.");
             return 2;
         }
-        return runOwn(arguments);
+        return runBrokerCommand(arguments);
     }
 
-    private int runOwn(BrokerArguments arguments) throws ConfigException, IOException, InterruptedException {
+    private int runBrokerCommand(BrokerArguments arguments) throws ConfigException, IOException, InterruptedException {
         if (arguments.verb() == BrokerArguments.Verb.VERSION) {
             out.println("lograft " + BrokerNode.version());
             return 0;
         }
-        ConfigReading reading = ConfigLoader.read(arguments.configFile(), environment, arguments.sets());
+        LoadedBrokerConfig reading = ConfigLoader.read(arguments.configFile(), environment, arguments.sets());
         return arguments.verb() == BrokerArguments.Verb.STOP
-                ? stop(arguments, reading.config(), new DirectoryLayout(reading.config()))
+                ? stop(arguments, reading.config(), new BrokerDirectoryLayout(reading.config()))
                 : start(arguments, reading, Return.ONCE_READY);
     }
 
     /**
      * Starts a broker from Kafka's {@code server.properties}. A background process receives the settings as arguments.
      */
-    private int startKafkas(List<String> args) throws ConfigException, IOException, InterruptedException {
+    private int startFromKafkaConfig(List<String> args) throws ConfigException, IOException, InterruptedException {
         KafkaServerArguments kafka;
         try {
             kafka = KafkaServerArguments.parse(args);
@@ -194,8 +194,8 @@ public final class BrokerMain {
             return 1;
         }
 
-        KafkaServerFile file = KafkaServerFile.read(kafka.file(), kafka.overrides(), OwnMachine.real());
-        ConfigReading reading = ConfigLoader.read(file, environment);
+        KafkaServerProperties file = KafkaServerProperties.read(kafka.file(), kafka.overrides(), LocalMachine.real());
+        LoadedBrokerConfig reading = ConfigLoader.read(file, environment);
         Map<String, String> read = new TreeMap<>(reading.changes());
         // The background process does not see the PLAINTEXT listener, so it gets the security mode that this process
         // derived and checks.
@@ -211,12 +211,12 @@ public final class BrokerMain {
                 Return.ONCE_OTHERS_ARE_NEEDED);
     }
 
-    private int start(BrokerArguments arguments, ConfigReading reading, Return when)
+    private int start(BrokerArguments arguments, LoadedBrokerConfig reading, Return when)
             throws ConfigException, IOException, InterruptedException {
-        KafkaOptions.applyToBroker(environment);
+        KafkaOptsVariable.applyToBroker(environment);
         BrokerConfig config = reading.config();
-        DirectoryLayout directories = new DirectoryLayout(config);
-        OpenListeners listeners = new OpenListeners(config);
+        BrokerDirectoryLayout directories = new BrokerDirectoryLayout(config);
+        InsecureListenerGuard listeners = new InsecureListenerGuard(config);
         directories.prepare();
         listeners.check();
         Optional<ProcessHandle> other = directories.runningProcess();
@@ -228,17 +228,17 @@ public final class BrokerMain {
         }
         if (arguments.isDaemon()) {
             notes(reading).forEach(note -> err.println("note: " + note));
-            return new BackgroundStart(config, directories.outputFile(), when, out, err).run(arguments);
+            return new BrokerDaemonStarter(config, directories.outputFile(), when, out, err).run(arguments);
         }
         LoggingSettings.OF_PROCESS.use(
                 config.operations().loggingLevel(), config.operations().loggingFormat());
-        tell(reading);
-        listeners.markAndTell();
-        return startHere(reading, directories);
+        logStartup(reading);
+        listeners.writeMarkersAndLog();
+        return startInProcess(reading, directories);
     }
 
     /** Logs the facts that an operator looks for first. */
-    private void tell(ConfigReading reading) {
+    private void logStartup(LoadedBrokerConfig reading) {
         BrokerConfig config = reading.config();
         String changes = reading.changes().entrySet().stream()
                 .map(change -> change.getKey() + "=" + change.getValue())
@@ -250,12 +250,14 @@ public final class BrokerMain {
                 config.brokerId(),
                 changes.isEmpty() ? "none" : changes);
         log.info(
-                "{}", Resources.ofThisProcess(config.network().threadsPerPool()).describe());
+                "{}",
+                ThreadPoolSizing.ofThisProcess(config.network().threadsPerPool())
+                        .describe());
         notes(reading).forEach(log::warn);
     }
 
-    private Stream<String> notes(ConfigReading reading) {
-        return Stream.concat(reading.notes().stream(), KafkaOptions.notesOfBroker(environment).stream());
+    private Stream<String> notes(LoadedBrokerConfig reading) {
+        return Stream.concat(reading.notes().stream(), KafkaOptsVariable.notesOfBroker(environment).stream());
     }
 
     /**
@@ -265,7 +267,8 @@ public final class BrokerMain {
         return LoggerFactory.getLogger(BrokerMain.class);
     }
 
-    private int startHere(ConfigReading reading, DirectoryLayout directories) throws IOException, InterruptedException {
+    private int startInProcess(LoadedBrokerConfig reading, BrokerDirectoryLayout directories)
+            throws IOException, InterruptedException {
         // Any client may use any codec. A codec that failed only on first use would crash the partition's leaders one
         // by one.
         Optional<String> unusable = Arrays.stream(Compression.values())
@@ -284,27 +287,27 @@ public final class BrokerMain {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) { // The top frame: whatever kept the broker from starting ends the process in one line.
-            return cannotStart(reading.config(), StartFailure.describe(e));
+            return cannotStart(reading.config(), StartupErrorFormatter.describe(e));
         }
         directories.markRunning();
-        OutputRotation.startIfInBackground();
+        StdoutFileRotator.startIfInBackground();
         CountDownLatch stopped = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopHere(node, directories, stopped), "shutdown"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stopInProcess(node, directories, stopped), "shutdown"));
         stopped.await();
         return 0;
     }
 
-    private void stopHere(AutoCloseable node, DirectoryLayout directories, CountDownLatch stopped) {
+    private void stopInProcess(AutoCloseable node, BrokerDirectoryLayout directories, CountDownLatch stopped) {
         try {
             node.close();
             directories.unmark();
         } catch (Exception e) { // The top frame of the hook: nobody else is left to hear of it.
-            err.println("error: UNAVAILABLE: the shutdown was not clean: " + StartFailure.describe(e));
+            err.println("error: UNAVAILABLE: the shutdown was not clean: " + StartupErrorFormatter.describe(e));
         }
         stopped.countDown();
     }
 
-    private int stop(BrokerArguments arguments, BrokerConfig config, DirectoryLayout directories)
+    private int stop(BrokerArguments arguments, BrokerConfig config, BrokerDirectoryLayout directories)
             throws IOException, InterruptedException {
         Optional<ProcessHandle> found = directories.runningProcess();
         if (found.isEmpty()) {
@@ -315,7 +318,7 @@ public final class BrokerMain {
         }
         ProcessHandle process = found.get();
         process.destroy();
-        if (!new Patience(STOP_MAX).until(() -> ProcessState.of(process) == ProcessState.ENDED, POLL_MS)) {
+        if (!new Deadline(STOP_MAX).until(() -> ProcessState.of(process) == ProcessState.ENDED, POLL_MS)) {
             return fail(
                     "REQUEST_TIMED_OUT",
                     "process " + process.pid() + " still runs after " + STOP_MAX.toSeconds()

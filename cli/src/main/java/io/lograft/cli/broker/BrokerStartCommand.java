@@ -48,7 +48,7 @@ public final class BrokerStartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BrokerMain.takeOver(new BrokerArguments(
+        BrokerMain.runAndExit(new BrokerArguments(
                 BrokerArguments.Verb.START,
                 Optional.ofNullable(configFile),
                 sets,

@@ -35,7 +35,7 @@ public final class BrokerStopCommand implements Callable<Integer> {
         if (CliContext.of(spec).namesCluster()) {
             throw new CliFailure(CliFailure.USAGE, BrokerArguments.STOP_ASKS_NO_BROKER);
         }
-        BrokerMain.takeOver(new BrokerArguments(
+        BrokerMain.runAndExit(new BrokerArguments(
                 BrokerArguments.Verb.STOP,
                 Optional.ofNullable(configFile),
                 sets,

@@ -2,8 +2,8 @@ package io.lograft.cli.broker;
 
 import io.lograft.broker.app.process.ProcessState;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Patience;
-import io.lograft.cli.local.Signals;
+import io.lograft.cli.Deadline;
+import io.lograft.cli.local.ProcessTerminator;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -47,14 +47,14 @@ final class KafkaServerStop {
             return 1;
         }
         try {
-            brokers.forEach(Signals::end);
+            brokers.forEach(ProcessTerminator::terminate);
         } catch (CliFailure foreign) {
             err.println("error: " + foreign.code() + ": " + foreign.getMessage());
             return 1;
         }
-        Patience patience = new Patience(STOP_MAX);
+        Deadline deadline = new Deadline(STOP_MAX);
         for (ProcessHandle broker : brokers) {
-            if (!patience.until(() -> ProcessState.of(broker) == ProcessState.ENDED, POLL_MS)) {
+            if (!deadline.until(() -> ProcessState.of(broker) == ProcessState.ENDED, POLL_MS)) {
                 err.println("error: REQUEST_TIMED_OUT: process " + broker.pid() + " still runs after "
                         + STOP_MAX.toSeconds() + " s; it is still shutting down");
                 return 1;

@@ -1,18 +1,18 @@
 package io.lograft.cli.cluster;
 
 import io.lograft.broker.report.ClusterJson;
-import io.lograft.broker.report.SicknessFindings;
+import io.lograft.broker.report.SickBrokerFindings;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.cli.broker.BrokerStartCommand;
 import io.lograft.cli.broker.BrokerStopCommand;
 import io.lograft.cli.explain.SafeToStopCommand;
+import io.lograft.cli.reassign.BrokerReplaceCommand;
 import io.lograft.cli.reassign.DecommissionCommand;
 import io.lograft.cli.reassign.MaintenanceCommand;
-import io.lograft.cli.reassign.ReplaceCommand;
 import io.lograft.cli.storage.LogDirectoriesCommand;
 import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;
@@ -37,24 +37,24 @@ import picocli.CommandLine.Parameters;
             BrokerDrainCommand.Undrain.class,
             MaintenanceCommand.class,
             DecommissionCommand.class,
-            ReplaceCommand.class,
+            BrokerReplaceCommand.class,
             BrokerCommand.Forget.class,
             LogDirectoriesCommand.class,
             BrokerCommand.FenceStatus.class,
             SafeToStopCommand.class
         })
-public final class BrokerCommand extends NounCommand {
+public final class BrokerCommand extends ParentOnlyCommand {
 
     /** {@code broker list}. */
     @Command(
             name = "list",
             description = "List the brokers of the cluster.",
             footer = {"", "Example:", "  lograft broker list"})
-    static final class ListBrokers extends ClusterVerb {
+    static final class ListBrokers extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             ClusterDescription description = cluster.admin().describeCluster();
-            return Result.of(
+            return CommandResult.of(
                     description.brokers().stream().map(ClusterJson::broker).toList(), out -> {
                         out.print(table(description));
                         noteEmptyBrokers(context, description);
@@ -70,15 +70,15 @@ public final class BrokerCommand extends NounCommand {
                 "It must be stopped, have no replicas (broker decommission) and no vote (metadata remove-voter)."
             },
             footer = {"", "Example:", "  lograft broker forget 4"})
-    static final class Forget extends ClusterVerb {
+    static final class Forget extends ConnectedCommand {
         @Parameters(paramLabel = "ID", description = "Id of the broker.")
         private int brokerId;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().forgetBroker(brokerId);
             record Forgotten(int forgotten) {}
-            return Result.of(new Forgotten(brokerId), "broker " + brokerId + " was removed from the cluster");
+            return CommandResult.of(new Forgotten(brokerId), "broker " + brokerId + " was removed from the cluster");
         }
     }
 
@@ -87,11 +87,11 @@ public final class BrokerCommand extends NounCommand {
             name = "fence-status",
             description = "Show which brokers are live and which are fenced, since when and why.",
             footer = {"", "Example:", "  lograft broker fence-status"})
-    static final class FenceStatus extends ClusterVerb {
+    static final class FenceStatus extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             List<BrokerFencing> brokers = cluster.admin().describeFencing();
-            Table table = new Table("ID", "ADDRESS", "STATE", "EPOCH", "LEADERS", "IN-SYNC", "SINCE", "REASON");
+            TextTable table = new TextTable("ID", "ADDRESS", "STATE", "EPOCH", "LEADERS", "IN-SYNC", "SINCE", "REASON");
             brokers.forEach(broker -> table.row(
                     broker.brokerId(),
                     broker.address(),
@@ -101,7 +101,7 @@ public final class BrokerCommand extends NounCommand {
                     broker.inSyncCount(),
                     broker.since().map(Instant::toString).orElse("-"),
                     broker.reason().isEmpty() ? "-" : broker.reason()));
-            return Result.of(brokers.stream().map(BrokerCommand::json).toList(), table);
+            return CommandResult.of(brokers.stream().map(BrokerCommand::json).toList(), table);
         }
     }
 
@@ -127,8 +127,9 @@ public final class BrokerCommand extends NounCommand {
                 broker.reason());
     }
 
-    static Table table(ClusterDescription cluster) {
-        Table table = new Table("ID", "ADDRESS", "STATE", "VOTER", "CONTROLLER", "REPLICAS", "LEADERS", "EPOCH");
+    static TextTable table(ClusterDescription cluster) {
+        TextTable table =
+                new TextTable("ID", "ADDRESS", "STATE", "VOTER", "CONTROLLER", "REPLICAS", "LEADERS", "EPOCH");
         for (ClusterDescription.Broker broker : cluster.brokers()) {
             table.row(
                     broker.id(),
@@ -158,14 +159,14 @@ public final class BrokerCommand extends NounCommand {
                 .toList();
         if (!empty.isEmpty() && empty.size() < live.size()) {
             context.err()
-                    .println("note: broker " + Table.numbers(empty) + (empty.size() == 1 ? " has" : " have")
+                    .println("note: broker " + TextTable.numbers(empty) + (empty.size() == 1 ? " has" : " have")
                             + " no replicas; to see how to rebalance, run: lograft cluster rebalance --dry-run");
         }
     }
 
     private static String state(ClusterDescription.Broker broker) {
         return ClusterJson.state(broker.isFenced(), broker.isDraining())
-                + SicknessFindings.word(broker.sicknesses())
+                + SickBrokerFindings.label(broker.sicknesses())
                         .map(word -> ", " + word)
                         .orElse("")
                 + (broker.rack().isEmpty() ? "" : ", rack " + broker.rack())

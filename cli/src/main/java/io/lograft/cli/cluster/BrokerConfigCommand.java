@@ -1,8 +1,8 @@
 package io.lograft.cli.cluster;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.SettingsOutput;
 import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  lograft broker config 2 --set logging.level=debug",
             "  lograft broker config --set log.retention.ms=3d"
         })
-final class BrokerConfigCommand extends ClusterVerb {
+final class BrokerConfigCommand extends ConnectedCommand {
     @Parameters(
             paramLabel = "ID",
             arity = "0..1",
@@ -50,12 +50,12 @@ final class BrokerConfigCommand extends ClusterVerb {
     private record Changed(Optional<Integer> brokerId, Map<String, String> set, List<String> removed) {}
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         Operations operations = cluster.admin().operations();
         if (set.isEmpty() && removed.isEmpty()) {
             int shown = brokerId == null ? cluster.admin().describeCluster().answeredBy() : brokerId;
             List<Operations.Setting> settings = operations.brokerSettings(shown);
-            return Result.of(new Shown(shown, settings), SettingsOutput.table(settings));
+            return CommandResult.of(new Shown(shown, settings), SettingsOutput.table(settings));
         }
         if (brokerId == null) {
             operations.alterBrokers(set, removed);
@@ -63,7 +63,7 @@ final class BrokerConfigCommand extends ClusterVerb {
             operations.alterBroker(brokerId, set, removed);
         }
         SettingsOutput.noteSeconds(context, set);
-        return Result.of(
+        return CommandResult.of(
                 new Changed(Optional.ofNullable(brokerId), set, removed),
                 "changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
     }

@@ -2,10 +2,10 @@ package io.lograft.cli.cluster;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Patience;
-import io.lograft.cli.Progress;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.Deadline;
+import io.lograft.cli.ProgressPrinter;
 import io.lograft.client.BrokerDrain;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
             "The broker continues to serve and replicate. To end the drain, run broker undrain or restart it."
         },
         footer = {"", "Example:", "  lograft broker drain 2"})
-final class BrokerDrainCommand extends ClusterVerb {
+final class BrokerDrainCommand extends ConnectedCommand {
     private static final long PAUSE_MS = 250;
-    private static final int STANDSTILL_SECONDS_MAX = 60;
+    private static final int STALL_SECONDS_MAX = 60;
 
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
     private int brokerId;
@@ -36,23 +36,24 @@ final class BrokerDrainCommand extends ClusterVerb {
     private Integer timeoutSeconds;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         if (timeoutSeconds != null && timeoutSeconds < 0) {
             throw new CliFailure(CliFailure.USAGE, "--timeout must not be negative, as " + timeoutSeconds + " is");
         }
-        int seconds = timeoutSeconds == null ? STANDSTILL_SECONDS_MAX : timeoutSeconds;
-        Patience patience = new Patience(Duration.ofSeconds(seconds));
+        int seconds = timeoutSeconds == null ? STALL_SECONDS_MAX : timeoutSeconds;
+        Deadline deadline = new Deadline(Duration.ofSeconds(seconds));
         BrokerDrain drain = cluster.admin().drainBroker(brokerId);
         int changed = drain.partitionsChanged();
         int total = changed + left(drain);
-        try (Progress progress =
-                drain.isComplete() ? null : Progress.ofPartitions("drain broker " + brokerId, total, context.err())) {
-            while (!drain.isComplete() && patience.pause(PAUSE_MS)) {
+        try (ProgressPrinter progress = drain.isComplete()
+                ? null
+                : ProgressPrinter.ofPartitions("drain broker " + brokerId, total, context.err())) {
+            while (!drain.isComplete() && deadline.sleep(PAUSE_MS)) {
                 int leftBefore = drain.leadershipsLeft() + drain.inSyncLeft();
                 int shown = left(drain);
-                drain = Patience.throughOutage(() -> cluster.admin().drainBroker(brokerId));
+                drain = Deadline.retryThroughOutage(() -> cluster.admin().drainBroker(brokerId));
                 if (timeoutSeconds == null && drain.leadershipsLeft() + drain.inSyncLeft() < leftBefore) {
-                    patience.renew();
+                    deadline.reset();
                 }
                 changed += drain.partitionsChanged();
                 String line = "draining: " + left(drain) + " of " + Amount.present(total, "partition") + " left";
@@ -72,8 +73,8 @@ final class BrokerDrainCommand extends ClusterVerb {
         return result(drain, changed);
     }
 
-    private Result result(BrokerDrain drain, int changed) {
-        return Result.of(json(drain, changed), out -> {
+    private CommandResult result(BrokerDrain drain, int changed) {
+        return CommandResult.of(json(drain, changed), out -> {
             out.println("broker " + brokerId + " is drained: " + Amount.of(changed, "partition")
                     + (changed == 1 ? " continues" : " continue")
                     + " without it, it leads nothing and is in no ISR");
@@ -108,15 +109,15 @@ final class BrokerDrainCommand extends ClusterVerb {
             name = "undrain",
             description = "Let a drained broker join ISRs and lead partitions again.",
             footer = {"", "Example:", "  lograft broker undrain 2"})
-    static final class Undrain extends ClusterVerb {
+    static final class Undrain extends ConnectedCommand {
         @Parameters(paramLabel = "ID", description = "Id of the broker.")
         private int brokerId;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().undrainBroker(brokerId);
             record Undrained(int brokerId, boolean drained) {}
-            return Result.of(new Undrained(brokerId, false), "broker " + brokerId + " takes part again");
+            return CommandResult.of(new Undrained(brokerId, false), "broker " + brokerId + " takes part again");
         }
     }
 }

@@ -7,10 +7,10 @@ import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.cli.diagnostics.TopCommand;
 import io.lograft.cli.reassign.BalanceCommand;
 import io.lograft.cli.reassign.RebalanceCommand;
@@ -43,22 +43,22 @@ import picocli.CommandLine.Command;
             RestoreCommands.BackUpCluster.class,
             RestoreCommands.RestoreCluster.class
         })
-public final class ClusterCommand extends NounCommand {
+public final class ClusterCommand extends ParentOnlyCommand {
 
     /** {@code cluster describe}. */
     @Command(
             name = "describe",
             description = "Show brokers, controller, metadata version and the state of partitions.",
             footer = {"", "Example:", "  lograft cluster describe"})
-    static final class Describe extends ClusterVerb {
+    static final class Describe extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             ClusterDescription description = cluster.admin().describeCluster();
-            return Result.of(json(description), out -> {
+            return CommandResult.of(json(description), out -> {
                 out.println("cluster " + description.clusterId() + ", metadata version " + description.metadataVersion()
                         + ", metadata index " + description.metadataIndex());
                 out.println("controller " + name(description.controllerId()) + ", voters "
-                        + Table.numbers(description.voters()));
+                        + TextTable.numbers(description.voters()));
                 out.println(Amount.of(description.topicCount(), "topic") + ", "
                         + Amount.of(description.partitionCount(), "partition") + ": "
                         + description.underReplicatedPartitions() + " under-replicated, "
@@ -75,8 +75,8 @@ public final class ClusterCommand extends NounCommand {
             name = "health",
             description = "Exit with status 0 if the cluster is healthy, else 1.",
             footer = {"", "Example:", "  lograft cluster health -b host1:7400"})
-    static final class Health extends ClusterVerb {
-        private record Verdict(
+    static final class Health extends ConnectedCommand {
+        private record HealthResult(
                 boolean healthy,
                 List<String> troubles,
                 @Json.Flat Described cluster,
@@ -89,20 +89,20 @@ public final class ClusterCommand extends NounCommand {
         private record WrongClock(int brokerId, Duration aheadMs) {}
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
-            HealthReport report = HealthReport.ask(cluster.admin());
+        protected CommandResult run(CliContext context, Lograft cluster) {
+            HealthReport report = HealthReport.collect(cluster.admin());
             ClusterDescription description = report.cluster();
             Optional<QuorumDescription> quorum = report.quorum();
-            List<String> troubles = report.plainTroubles(Instant.now());
+            List<String> troubles = report.findingsWithoutAges(Instant.now());
             List<String> notes = new ArrayList<>();
             ClusterHealth.singleVoterNote(description).ifPresent(notes::add);
-            BalanceFindings.ask(cluster.admin(), description, "")
+            BalanceFindings.fetchStatus(cluster.admin(), description, "")
                     .map(BalanceFindings::sentences)
                     .ifPresent(notes::addAll);
             if (context.security().isPresent()) {
                 notes.addAll(HealthReport.notes(cluster.admin()));
             }
-            Verdict json = new Verdict(
+            HealthResult json = new HealthResult(
                     troubles.isEmpty(),
                     troubles,
                     json(description),
@@ -111,7 +111,7 @@ public final class ClusterCommand extends NounCommand {
                     quorum.map(Health::clocks).orElse(List.of()),
                     new TreeMap<>(report.since()),
                     notes);
-            return Result.of(json, out -> {
+            return CommandResult.of(json, out -> {
                         if (troubles.isEmpty()) {
                             out.println("healthy: "
                                     + Amount.of(description.brokers().size(), "broker") + ", "
@@ -121,7 +121,7 @@ public final class ClusterCommand extends NounCommand {
                     })
                     .then(() -> {
                         if (!troubles.isEmpty()) {
-                            throw new CliFailure("NOT_HEALTHY", String.join("; ", report.troubles(Instant.now())));
+                            throw new CliFailure("NOT_HEALTHY", String.join("; ", report.findings(Instant.now())));
                         }
                     });
         }

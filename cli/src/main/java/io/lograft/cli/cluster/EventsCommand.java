@@ -1,8 +1,8 @@
 package io.lograft.cli.cluster;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
             "A broker remembers the last 2,000 events since its start. With --output json, each line is one document."
         },
         footer = {"", "Example:", "  lograft cluster events --follow"})
-final class EventsCommand extends ClusterVerb {
+final class EventsCommand extends ConnectedCommand {
     private static final long POLL_MS = 500;
 
     @Option(
@@ -37,11 +37,11 @@ final class EventsCommand extends ClusterVerb {
     private final List<String> printed = new ArrayList<>();
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         Operations operations = cluster.admin().operations();
         printNew(context, operations.events(0));
         boolean wasAnswered = true;
-        while (isFollowing && context.out().deliver()) {
+        while (isFollowing && context.out().flushChecked()) {
             Thread.sleep(POLL_MS);
             try {
                 printNew(context, operations.events(index));
@@ -56,7 +56,7 @@ final class EventsCommand extends ClusterVerb {
                 wasAnswered = false;
             }
         }
-        return Result.NONE;
+        return CommandResult.NONE;
     }
 
     private void printNew(CliContext context, List<Operations.Event> events) {
@@ -76,7 +76,7 @@ final class EventsCommand extends ClusterVerb {
 
     private static void print(CliContext context, Operations.Event event) {
         record Happened(Instant timeMs, long index, String kind, String text) {}
-        context.print(Result.of(
+        context.print(CommandResult.of(
                 new Happened(event.time(), event.index(), event.kind(), event.text()),
                 event.time().truncatedTo(ChronoUnit.SECONDS) + "  " + event.text()));
     }

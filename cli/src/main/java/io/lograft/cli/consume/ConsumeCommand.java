@@ -1,9 +1,9 @@
 package io.lograft.cli.consume;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.PointInTime;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.TimestampParser;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetReset;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "consume",
         description = "Print the records of a topic, or of several.",
         footer = {"", "Example:", "  lograft consume orders:3 --from-beginning"})
-public final class ConsumeCommand extends ClusterVerb {
+public final class ConsumeCommand extends ConnectedCommand {
     private static final long NO_LIMIT = -1;
 
     @Spec
@@ -127,32 +127,35 @@ public final class ConsumeCommand extends ClusterVerb {
         @Option(names = "--last", paramLabel = "N", description = "Begin with the last N records of each partition.")
         private Long last;
 
-        @Option(names = "--timestamp", paramLabel = "T", description = "Begin at this time: " + PointInTime.FORMS + ".")
+        @Option(
+                names = "--timestamp",
+                paramLabel = "T",
+                description = "Begin at this time: " + TimestampParser.FORMS + ".")
         private String timestamp;
 
         /** Returns the selected start offset, or null if no option was given. */
-        private StartOffset offset() {
+        private ConsumeStartOffset offset() {
             if (isFromBeginning) {
-                return StartOffset.BEGINNING;
+                return ConsumeStartOffset.BEGINNING;
             }
             if (offset != null) {
-                return StartOffset.parse(offset);
+                return ConsumeStartOffset.parse(offset);
             }
             if (last != null) {
-                return new StartOffset.Last(last);
+                return new ConsumeStartOffset.Last(last);
             }
-            return timestamp == null ? null : new StartOffset.Since(PointInTime.parse(timestamp));
+            return timestamp == null ? null : new ConsumeStartOffset.Since(TimestampParser.parse(timestamp));
         }
     }
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         topics.addAll(namedTopics);
         if (include != null) {
             addMatching(cluster, checked("--include", include, Pattern::compile));
         }
-        RecordFormat recordFormat = checked("--format", format, RecordFormat::new);
-        StartOffset from = checked(start.timestamp == null ? "--offset" : "--timestamp", start, Start::offset);
+        RecordOutputTemplate recordFormat = checked("--format", format, RecordOutputTemplate::new);
+        ConsumeStartOffset from = checked(start.timestamp == null ? "--offset" : "--timestamp", start, Start::offset);
         check(!topics.isEmpty(), "a topic is missing");
         check(topics.size() == 1 || partition == null, "--partition is for one topic");
         check(start.last == null || start.last >= 0, "--last " + start.last + " is negative");
@@ -168,17 +171,17 @@ public final class ConsumeCommand extends ClusterVerb {
         try (RecordPrinter printer = new RecordPrinter(
                 context, recordFormat, isDetailed ? RecordJson::detailed : RecordJson::of, decoding, silenceMax)) {
             if (group == null) {
-                StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
-                PlainReading.Task task = new PlainReading.Task(
-                        topics, partition, from == null ? unlessTold : from, limit, isUntilEnd, isolation, ownRack);
-                new PlainReading(task, printer).run(cluster);
+                ConsumeStartOffset defaultStart = isUntilEnd ? ConsumeStartOffset.BEGINNING : ConsumeStartOffset.END;
+                StandaloneConsumeLoop.Task task = new StandaloneConsumeLoop.Task(
+                        topics, partition, from == null ? defaultStart : from, limit, isUntilEnd, isolation, ownRack);
+                new StandaloneConsumeLoop(task, printer).run(cluster);
             } else {
-                GroupReading.Task task = new GroupReading.Task(
+                GroupConsumeLoop.Task task = new GroupConsumeLoop.Task(
                         topics, limit, isUntilEnd, reset(from), !isWithoutCommits, isolation, ownRack);
-                new GroupReading(task, printer, context).run(cluster, group);
+                new GroupConsumeLoop(task, printer, context).run(cluster, group);
             }
         }
-        return Result.NONE;
+        return CommandResult.NONE;
     }
 
     private void addMatching(Lograft cluster, Pattern names) {
@@ -195,13 +198,15 @@ public final class ConsumeCommand extends ClusterVerb {
     }
 
     /** Returns the reset policy for partitions without a committed offset. */
-    private OffsetReset reset(StartOffset from) {
+    private OffsetReset reset(ConsumeStartOffset from) {
         check(
                 partition == null
-                        && (from == null || from instanceof StartOffset.Beginning || from instanceof StartOffset.End),
+                        && (from == null
+                                || from instanceof ConsumeStartOffset.Beginning
+                                || from instanceof ConsumeStartOffset.End),
                 "--group decides which partitions are read and where; move it with 'group reset-offsets' instead of"
                         + " --partition, --offset, --last and --timestamp");
-        return from instanceof StartOffset.Beginning || (from == null && isUntilEnd)
+        return from instanceof ConsumeStartOffset.Beginning || (from == null && isUntilEnd)
                 ? OffsetReset.EARLIEST
                 : OffsetReset.FROM_NOW_ON;
     }

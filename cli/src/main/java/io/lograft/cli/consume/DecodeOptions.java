@@ -1,9 +1,9 @@
 package io.lograft.cli.consume;
 
-import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.RegistryChoice;
+import io.lograft.cli.SchemaRegistryResolver;
 import io.lograft.client.Lograft;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -39,10 +39,11 @@ final class DecodeOptions {
             }
             return RecordDecoding.none();
         }
-        RecordDecoder decoder = new RegistryChoice(Optional.ofNullable(urls), Optional.ofNullable(securityDirectory))
-                .other(context, cluster)
+        SchemaRecordDecoder decoder = new SchemaRegistryResolver(
+                        Optional.ofNullable(urls), Optional.ofNullable(securityDirectory))
+                .externalRegistry(context, cluster)
                 .map(other -> other.decoder(PAYLOAD_BYTES_MAX))
-                .orElseGet(() -> RecordDecoder.builtIn(cluster.admin().schemas(), PAYLOAD_BYTES_MAX));
+                .orElseGet(() -> SchemaRecordDecoder.builtIn(cluster.admin().schemas(), PAYLOAD_BYTES_MAX));
         return RecordDecoding.by(decoder, context.err());
     }
 }

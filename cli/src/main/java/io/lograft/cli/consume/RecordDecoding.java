@@ -1,9 +1,9 @@
 package io.lograft.cli.consume;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.schema.DecodedPart;
-import io.lograft.broker.schema.RecordDecoder;
-import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.DecodedKeyOrValue;
+import io.lograft.broker.schema.SchemaRecordDecoder;
+import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
@@ -23,12 +23,12 @@ final class RecordDecoding {
     private static final int WARNINGS_MAX = 10;
 
     /** Null without {@code --decode}. */
-    private final RecordDecoder decoder;
+    private final SchemaRecordDecoder decoder;
 
     private final PrintStream warnings;
     private long undecodedCount;
 
-    private RecordDecoding(RecordDecoder decoder, PrintStream warnings) {
+    private RecordDecoding(SchemaRecordDecoder decoder, PrintStream warnings) {
         this.decoder = decoder;
         this.warnings = warnings;
     }
@@ -37,16 +37,16 @@ final class RecordDecoding {
         return new RecordDecoding(null, null);
     }
 
-    static RecordDecoding by(RecordDecoder decoder, PrintStream warnings) {
+    static RecordDecoding by(SchemaRecordDecoder decoder, PrintStream warnings) {
         return new RecordDecoding(decoder, warnings);
     }
 
     /** The part's JSON, or else its bytes. Null gives no bytes. */
-    byte[] text(RecordPart part, ConsumerRecord record) {
-        if (decoder != null && decode(part, record) instanceof DecodedPart.Decoded decoded) {
+    byte[] text(KeyOrValue part, ConsumerRecord record) {
+        if (decoder != null && decode(part, record) instanceof DecodedKeyOrValue.Decoded decoded) {
             return decoded.json().getBytes(StandardCharsets.UTF_8);
         }
-        byte[] bytes = part == RecordPart.KEY ? record.key() : record.value();
+        byte[] bytes = part == KeyOrValue.KEY ? record.key() : record.value();
         return bytes == null ? new byte[0] : bytes;
     }
 
@@ -55,8 +55,8 @@ final class RecordDecoding {
         if (decoder == null) {
             return json;
         }
-        Reading key = Reading.of(decode(RecordPart.KEY, record));
-        Reading value = Reading.of(decode(RecordPart.VALUE, record));
+        PartResult key = PartResult.of(decode(KeyOrValue.KEY, record));
+        PartResult value = PartResult.of(decode(KeyOrValue.VALUE, record));
         return new DecodedJson(json, key.json, key.schema, key.error, value.json, value.schema, value.error);
     }
 
@@ -72,24 +72,24 @@ final class RecordDecoding {
     private record Schema(String id, SchemaFormat format, String type) {}
 
     /** The result of decoding a key or a value. */
-    private record Reading(Optional<Json.Verbatim> json, Optional<Schema> schema, Optional<String> error) {
-        static Reading of(DecodedPart part) {
+    private record PartResult(Optional<Json.Verbatim> json, Optional<Schema> schema, Optional<String> error) {
+        static PartResult of(DecodedKeyOrValue part) {
             return switch (part) {
-                case DecodedPart.Decoded decoded ->
-                    new Reading(
+                case DecodedKeyOrValue.Decoded decoded ->
+                    new PartResult(
                             Optional.of(new Json.Verbatim(decoded.json())),
                             Optional.of(new Schema(decoded.schemaId(), decoded.format(), decoded.typeName())),
                             Optional.empty());
-                case DecodedPart.Undecoded why ->
-                    new Reading(Optional.empty(), Optional.empty(), Optional.of(why.reason()));
-                case DecodedPart.Plain _ -> new Reading(Optional.empty(), Optional.empty(), Optional.empty());
+                case DecodedKeyOrValue.Undecoded why ->
+                    new PartResult(Optional.empty(), Optional.empty(), Optional.of(why.reason()));
+                case DecodedKeyOrValue.Plain _ -> new PartResult(Optional.empty(), Optional.empty(), Optional.empty());
             };
         }
     }
 
-    private DecodedPart decode(RecordPart part, ConsumerRecord record) {
-        DecodedPart result = part == RecordPart.KEY ? decoder.key(record) : decoder.value(record);
-        if (result instanceof DecodedPart.Undecoded undecoded) {
+    private DecodedKeyOrValue decode(KeyOrValue part, ConsumerRecord record) {
+        DecodedKeyOrValue result = part == KeyOrValue.KEY ? decoder.key(record) : decoder.value(record);
+        if (result instanceof DecodedKeyOrValue.Undecoded undecoded) {
             String message = "the " + name(part) + " at offset " + record.offset() + " of " + record.topicPartition()
                     + " is not decoded: " + undecoded.reason().replaceAll("\\p{Cc}", "?");
             if (undecoded.isRegistryFailure()) {
@@ -103,7 +103,7 @@ final class RecordDecoding {
         return result;
     }
 
-    private static String name(RecordPart part) {
+    private static String name(KeyOrValue part) {
         return part.name().toLowerCase(Locale.ROOT);
     }
 }

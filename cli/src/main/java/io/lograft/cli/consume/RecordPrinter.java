@@ -1,7 +1,7 @@
 package io.lograft.cli.consume;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.client.Consumer;
@@ -15,37 +15,37 @@ import java.util.function.Function;
 /** Prints records for {@code consume}. It also tracks the idle timeout, and whether stdout still has a reader. */
 final class RecordPrinter implements AutoCloseable {
     /** How long a reader such as {@code head} gets to exit after its last line. */
-    private static final long LAST_LOOK_MS = 50;
+    private static final long READER_EXIT_WAIT_MS = 50;
 
     private final CliContext context;
-    private final RecordFormat format;
+    private final RecordOutputTemplate format;
     private final Function<ConsumerRecord, RecordJson> json;
     private final RecordDecoding decoding;
-    private final OutputWatch watch = new OutputWatch();
+    private final BrokenPipeDetector pipeDetector = new BrokenPipeDetector();
     private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-    private final Duration silenceMax;
+    private final Duration idleTimeout;
     /** When the last record was printed, or waiting began. Null before the first wait. */
     private Long lastRecordNs;
 
-    private boolean isRead = true;
+    private boolean hasReader = true;
 
     /**
      * Creates a printer.
      *
-     * @param silenceMax how long the next record is waited for; null: for ever
+     * @param idleTimeout how long the next record is waited for; null: for ever
      */
     RecordPrinter(
             CliContext context,
-            RecordFormat format,
+            RecordOutputTemplate format,
             Function<ConsumerRecord, RecordJson> json,
             RecordDecoding decoding,
-            Duration silenceMax) {
+            Duration idleTimeout) {
         this.decoding = decoding;
         this.json = json;
         this.context = context;
         this.format = format;
-        this.silenceMax = silenceMax;
+        this.idleTimeout = idleTimeout;
     }
 
     /**
@@ -54,12 +54,12 @@ final class RecordPrinter implements AutoCloseable {
     boolean awaitsMoreFrom(Consumer consumer) {
         long nowNs = System.nanoTime();
         lastRecordNs = lastRecordNs == null ? nowNs : lastRecordNs;
-        if (silenceMax == null || nowNs - lastRecordNs < silenceMax.toNanos()) {
+        if (idleTimeout == null || nowNs - lastRecordNs < idleTimeout.toNanos()) {
             return true;
         }
         for (String warning : consumer.currentWarnings()) {
             context.err()
-                    .println("warning: records may be missing at the timeout: " + TerminalText.escapeLine(warning));
+                    .println("warning: records may be missing at the timeout: " + TerminalEscaper.escapeLine(warning));
         }
         return false;
     }
@@ -69,7 +69,7 @@ final class RecordPrinter implements AutoCloseable {
      * fails.
      */
     boolean print(List<ConsumerRecord> records) {
-        isRead = false; // also if this throws: unwritten records must not be committed
+        hasReader = false; // also if this throws: unwritten records must not be committed
         try {
             records.forEach(this::add);
         } finally {
@@ -77,12 +77,12 @@ final class RecordPrinter implements AutoCloseable {
             context.out().write(lines.toByteArray(), 0, lines.size());
             lines.reset();
         }
-        isRead = context.out().deliver();
+        hasReader = context.out().flushChecked();
         if (!records.isEmpty()) {
             // The idle time starts here, because a slow reader may have blocked the write.
             lastRecordNs = System.nanoTime();
         }
-        return isRead;
+        return hasReader;
     }
 
     private void add(ConsumerRecord record) {
@@ -101,19 +101,19 @@ final class RecordPrinter implements AutoCloseable {
     }
 
     /** False if the last printed records reached no reader. */
-    boolean isRead() {
-        return isRead && !watch.isReaderGone();
+    boolean hasReader() {
+        return hasReader && !pipeDetector.isReaderGone();
     }
 
     /**
      * Returns whether the output still has a reader, after a short wait for one that has just received its last line.
      */
-    boolean isReadToTheEnd() {
-        return isRead && !watch.isReaderGoneWithin(LAST_LOOK_MS);
+    boolean hasReaderAtEnd() {
+        return hasReader && !pipeDetector.isReaderGoneWithin(READER_EXIT_WAIT_MS);
     }
 
     @Override
     public void close() {
-        watch.close();
+        pipeDetector.close();
     }
 }

@@ -2,10 +2,10 @@ package io.lograft.cli.diagnostics;
 
 import io.lograft.broker.report.ClientJson;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Diagnostics;
 import io.lograft.client.Lograft;
 import io.lograft.model.AddressText;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "client",
         description = "List the clients of the cluster.",
         subcommands = ClientCommand.ListClients.class)
-public final class ClientCommand extends NounCommand {
+public final class ClientCommand extends ParentOnlyCommand {
     /** {@code client list}. */
     @Command(
             name = "list",
@@ -31,31 +31,31 @@ public final class ClientCommand extends NounCommand {
                 "IN is what a client sends to the brokers. Rates are averaged over about 15 seconds."
             },
             footer = {"", "Example:", "  lograft client list --user billing"})
-    static final class ListClients extends ClusterVerb {
+    static final class ListClients extends ConnectedCommand {
         @Option(names = "--user", paramLabel = "USER", description = "Only the connections of this user.")
         private String user = "";
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             Diagnostics.Clients all = cluster.admin().diagnostics().clientsOf(user.replaceFirst("^User:", ""));
-            return Result.of(ClientJson.clients(all), table(all))
+            return CommandResult.of(ClientJson.clients(all), table(all))
                     .then(() -> notes(all).forEach(context.err()::println));
         }
     }
 
-    private static Table table(Diagnostics.Clients all) {
-        Table table = ClientCells.table("ADDRESS", "BROKER", "AGE", "SOFTWARE");
+    private static TextTable table(Diagnostics.Clients all) {
+        TextTable table = ClientTableFormatter.table("ADDRESS", "BROKER", "AGE", "SOFTWARE");
         Instant now = Instant.now();
         for (Diagnostics.Connection open : all.connections()) {
             String host = open.who().host();
-            table.row(ClientCells.row(
+            table.row(ClientTableFormatter.row(
                     open.who(),
                     open.rates(),
                     open.port() == 0 ? host + " (via a broker)" : AddressText.of(host, open.port()),
                     open.brokerId(),
                     Amount.ofSeconds(
                             Math.max(0, Duration.between(open.since(), now).toSeconds())),
-                    ClientCells.software(open.software())));
+                    ClientTableFormatter.software(open.software())));
         }
         return table;
     }
@@ -64,8 +64,8 @@ public final class ClientCommand extends NounCommand {
     static List<String> notes(Diagnostics.Clients all) {
         List<String> notes = new ArrayList<>();
         if (!all.silentBrokers().isEmpty()) {
-            notes.add(
-                    "warning: the clients of broker " + Table.numbers(all.silentBrokers()) + " are missing: no answer");
+            notes.add("warning: the clients of broker " + TextTable.numbers(all.silentBrokers())
+                    + " are missing: no answer");
         }
         if (all.omittedConnections() > 0) {
             notes.add("note: " + Amount.present(all.omittedConnections(), "less busy connection") + " not listed");

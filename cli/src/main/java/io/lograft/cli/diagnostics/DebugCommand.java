@@ -1,11 +1,11 @@
 package io.lograft.cli.diagnostics;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.OwnerFile;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.OwnerOnlyFileWriter;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "debug",
         description = "Gather what is needed to look into a problem.",
         subcommands = DebugCommand.WriteBundle.class)
-public final class DebugCommand extends NounCommand {
+public final class DebugCommand extends ParentOnlyCommand {
     /** {@code debug bundle}. */
     @Command(
             name = "bundle",
@@ -32,7 +32,7 @@ public final class DebugCommand extends NounCommand {
                 "It has no records and no secrets. It works without a controller, and lists what it could not get."
             },
             footer = {"", "Example:", "  lograft debug bundle incident.zip"})
-    static final class WriteBundle extends ClusterVerb {
+    static final class WriteBundle extends ConnectedCommand {
         private static final DateTimeFormatter TIME =
                 DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -43,19 +43,19 @@ public final class DebugCommand extends NounCommand {
         private Path named;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) throws IOException {
+        protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
             String folder = "lograft-bundle-" + TIME.format(Instant.now());
             Path file = named != null ? named : Path.of(folder + ".zip");
-            OwnerFile.check(file);
-            Bundle bundle = new BundleGathering(context, cluster).gather();
+            OwnerOnlyFileWriter.check(file);
+            DebugBundle bundle = new DebugBundleCollector(context, cluster).gather();
             byte[] zip = bundle.zip(folder);
-            OwnerFile.write(file, zip);
+            OwnerOnlyFileWriter.write(file, zip);
             record Written(String file, int bytes, List<Integer> brokers, List<String> missing) {}
-            return Result.of(
+            return CommandResult.of(
                             new Written(file.toString(), zip.length, bundle.brokers(), bundle.missing()),
                             "wrote " + file + ", " + Amount.of(zip.length, "byte") + ", with "
                                     + Amount.of(bundle.brokers().size(), "broker") + " ("
-                                    + Table.numbers(bundle.brokers()) + ")")
+                                    + TextTable.numbers(bundle.brokers()) + ")")
                     .then(() -> bundle.missing().forEach(part -> context.err().println("missing: " + part)));
         }
     }

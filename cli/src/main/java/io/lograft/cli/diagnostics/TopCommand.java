@@ -1,11 +1,11 @@
 package io.lograft.cli.diagnostics;
 
-import io.lograft.broker.report.QueueGroups;
+import io.lograft.broker.report.ShareGroupChecks;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Terminal;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Admin;
 import io.lograft.client.Diagnostics;
 import io.lograft.client.Lograft;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
             "Rates are averaged over about 15 seconds. With --output json, each line is one document."
         },
         footer = {"", "Example:", "  lograft cluster top --once"})
-public final class TopCommand extends ClusterVerb {
+public final class TopCommand extends ConnectedCommand {
     private static final long REFRESH_MS = 2_000;
 
     /** Limits the sampled groups, because each costs a request at each refresh. */
@@ -53,22 +53,22 @@ public final class TopCommand extends ClusterVerb {
     @Option(names = "--rows", paramLabel = "N", description = "Rows in each table. Default: 10.")
     private int rows = 10;
 
-    private final CommitRates commitRates = new CommitRates();
+    private final GroupConsumeRateTracker commitRates = new GroupConsumeRateTracker();
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         if (rows < 1) {
             throw wrongUsage("--rows must be at least 1, not " + rows);
         }
-        TopView first = look(cluster.admin());
+        ClusterTopView first = sample(cluster.admin());
         if (isOnce) {
             return withRates(cluster.admin(), first).result(rows);
         }
         show(context, first.result(rows));
-        while (context.out().deliver()) {
+        while (context.out().flushChecked()) {
             Thread.sleep(REFRESH_MS);
             try {
-                show(context, look(cluster.admin()).result(rows));
+                show(context, sample(cluster.admin()).result(rows));
             } catch (LograftException failed) {
                 if (!failed.code().isRetriable()) {
                     throw failed;
@@ -76,22 +76,22 @@ public final class TopCommand extends ClusterVerb {
                 context.err().println("waiting: " + failed.getMessage());
             }
         }
-        return Result.NONE;
+        return CommandResult.NONE;
     }
 
     /** Waits and takes the second sample that group rates need, unless no group has members. */
-    private TopView withRates(Admin admin, TopView first) throws InterruptedException {
+    private ClusterTopView withRates(Admin admin, ClusterTopView first) throws InterruptedException {
         if (first.groups().stream().allMatch(group -> group.memberCount() == 0)) {
             return first;
         }
-        Thread.sleep(CommitRates.WINDOW_MS_MIN);
-        return look(admin);
+        Thread.sleep(GroupConsumeRateTracker.WINDOW_MS_MIN);
+        return sample(admin);
     }
 
-    private static void show(CliContext context, Result screen) {
+    private static void show(CliContext context, CommandResult screen) {
         if (context.isJson()) {
             context.print(screen);
-        } else if (Terminal.isOutputWatched()) {
+        } else if (Terminal.isStdoutTerminal()) {
             // As bytes, because the stream escapes control characters in text.
             context.out().write(CLEAR_SCREEN, 0, CLEAR_SCREEN.length);
             context.print(screen);
@@ -101,7 +101,7 @@ public final class TopCommand extends ClusterVerb {
         }
     }
 
-    private TopView look(Admin admin) {
+    private ClusterTopView sample(Admin admin) {
         Diagnostics.Clients clients = admin.diagnostics().clients();
         Operations.ClusterLoad load = admin.operations().load();
         Map<String, Operations.Load> topics = new TreeMap<>();
@@ -112,20 +112,20 @@ public final class TopCommand extends ClusterVerb {
                 .distinct()
                 .toList();
         if (!silent.isEmpty()) {
-            warnings.add("the topics and clients of broker " + Table.numbers(silent) + " are missing: no answer");
+            warnings.add("the topics and clients of broker " + TextTable.numbers(silent) + " are missing: no answer");
         }
-        List<TopView.GroupRow> groups = List.of();
+        List<ClusterTopView.GroupRow> groups = List.of();
         try {
             groups = groups(admin.groups());
         } catch (LograftException failed) {
             // An overload may be why a coordinator does not respond, and then the list of clients matters most.
             warnings.add("the groups are missing: " + failed.getMessage());
         }
-        return new TopView(Instant.now(), topics, clients.clients(), groups, warnings);
+        return new ClusterTopView(Instant.now(), topics, clients.clients(), groups, warnings);
     }
 
-    private List<TopView.GroupRow> groups(Groups groups) {
-        List<GroupListing> listed = QueueGroups.withoutQueues(groups.list());
+    private List<ClusterTopView.GroupRow> groups(Groups groups) {
+        List<GroupListing> listed = ShareGroupChecks.withoutQueues(groups.list());
         Map<String, OptionalLong> lags =
                 groups.lags(listed.stream().map(GroupListing::groupId).toList());
         Map<String, Double> rates =
@@ -133,7 +133,7 @@ public final class TopCommand extends ClusterVerb {
         return listed.stream()
                 .map(group -> {
                     OptionalLong lag = lags.getOrDefault(group.groupId(), OptionalLong.empty());
-                    return new TopView.GroupRow(
+                    return new ClusterTopView.GroupRow(
                             group.groupId(),
                             group.memberCount(),
                             lag.isPresent() ? lag.getAsLong() : null,

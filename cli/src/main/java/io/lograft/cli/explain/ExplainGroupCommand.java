@@ -1,7 +1,7 @@
 package io.lograft.cli.explain;
 
-import io.lograft.broker.report.Explanations;
-import io.lograft.broker.report.QueueGroups;
+import io.lograft.broker.report.FindingsCollector;
+import io.lograft.broker.report.ShareGroupChecks;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -45,12 +45,13 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
             GroupDescription before = describe(admin);
-            if (QueueGroups.isQueue(before.kind())) {
-                throw QueueGroups.refusal(group, "explain");
+            if (ShareGroupChecks.isQueue(before.kind())) {
+                throw ShareGroupChecks.refusal(group, "explain");
             }
             Thread.sleep(passed.toMillis());
             GroupDescription now = admin.groups().describe(group);
-            context.print(FindingsResult.of("group " + group, new Explanations(admin).ofGroup(before, now, passed)));
+            context.print(ExplainCommandOutput.of(
+                    "group " + group, new FindingsCollector(admin).ofGroup(before, now, passed)));
         }
         return 0;
     }

@@ -1,6 +1,6 @@
 package io.lograft.cli.explain;
 
-import io.lograft.broker.report.Explanations;
+import io.lograft.broker.report.FindingsCollector;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -45,9 +45,9 @@ public final class ExplainPartitionCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new LograftException(
                             ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + topic + "'"));
-            context.print(FindingsResult.of(
+            context.print(ExplainCommandOutput.of(
                     asked.toString(),
-                    new Explanations(admin)
+                    new FindingsCollector(admin)
                             .ofPartitions(described, List.of(partition))
                             .get(number)));
         }

@@ -2,7 +2,7 @@ package io.lograft.cli.explain;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -49,9 +49,9 @@ public final class SafeToStopCommand implements Callable<Integer> {
                         ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                         "not all topics and their settings were shown; this command needs the role viewer");
             }
-            List<String> troubles = StopSafety.troubles(broker, topics, admin.describeQuorum(), brokers);
+            List<String> troubles = BrokerStopSafetyChecker.risks(broker, topics, admin.describeQuorum(), brokers);
             record Safety(int brokerId, boolean safe, List<String> troubles) {}
-            context.print(Result.of(new Safety(broker, troubles.isEmpty(), troubles), out -> {
+            context.print(CommandResult.of(new Safety(broker, troubles.isEmpty(), troubles), out -> {
                 if (troubles.isEmpty()) {
                     out.println("broker " + broker + " can be stopped: clients would notice nothing");
                 }

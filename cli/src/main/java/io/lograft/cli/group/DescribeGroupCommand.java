@@ -1,11 +1,11 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.QueueGroups;
+import io.lograft.broker.report.ShareGroupChecks;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.model.TopicPartition;
@@ -26,20 +26,20 @@ import picocli.CommandLine.Mixin;
         name = "describe",
         description = "Show a group's members, and its lag in each partition, in records and seconds.",
         footer = {"", "Example:", "  lograft group describe billing"})
-final class DescribeGroupCommand extends ClusterVerb {
+final class DescribeGroupCommand extends ConnectedCommand {
     @Mixin
-    private GroupName group;
+    private GroupIdOption group;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         GroupDescription described = cluster.admin().groups().describe(group.id());
-        if (QueueGroups.isQueue(described.kind())) {
-            throw QueueGroups.refusal(described.groupId(), "describe");
+        if (ShareGroupChecks.isQueue(described.kind())) {
+            throw ShareGroupChecks.refusal(described.groupId(), "describe");
         }
-        return Result.of(GroupJson.Described.of(described, lag(described)), out -> print(out, described));
+        return CommandResult.of(GroupJson.Described.of(described, lag(described)), out -> print(out, described));
     }
 
-    private static void print(ResultStream out, GroupDescription group) {
+    private static void print(CommandOutputStream out, GroupDescription group) {
         out.println("group " + group.groupId() + ": " + group.state() + ", " + group.kind()
                 + (group.assignor().isEmpty() ? "" : ", " + group.assignor()) + ", epoch " + group.epoch()
                 + ", coordinator " + group.coordinator().brokerId() + " ("
@@ -47,7 +47,7 @@ final class DescribeGroupCommand extends ClusterVerb {
         if (group.members().isEmpty()) {
             out.println("no members");
         } else {
-            Table members = new Table("MEMBER", "CLIENT", "INSTANCE", "HOST", "EPOCH", "JOINED", "PARTITIONS");
+            TextTable members = new TextTable("MEMBER", "CLIENT", "INSTANCE", "HOST", "EPOCH", "JOINED", "PARTITIONS");
             group.members()
                     .forEach(member -> members.row(
                             member.memberId(),
@@ -60,8 +60,8 @@ final class DescribeGroupCommand extends ClusterVerb {
             out.print(members);
         }
         Map<String, String> names = names(group.members());
-        Table partitions =
-                new Table("TOPIC", "PARTITION", "COMMITTED", "LOG-END", "LAG", "LAG-SECONDS", "MEMBER", "OWNED-SINCE");
+        TextTable partitions = new TextTable(
+                "TOPIC", "PARTITION", "COMMITTED", "LOG-END", "LAG", "LAG-SECONDS", "MEMBER", "OWNED-SINCE");
         group.partitions()
                 .forEach(partition -> partitions.row(
                         partition.topicPartition().topic(),
@@ -116,7 +116,7 @@ final class DescribeGroupCommand extends ClusterVerb {
                 ? "-"
                 : byTopic.entrySet().stream()
                         .map(topic -> topic.getKey() + ":"
-                                + Table.numbers(topic.getValue().stream()
+                                + TextTable.numbers(topic.getValue().stream()
                                         .map(TopicPartition::partition)
                                         .toList()))
                         .collect(Collectors.joining(" "));

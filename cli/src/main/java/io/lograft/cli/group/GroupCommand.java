@@ -1,10 +1,10 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.QueueGroups;
+import io.lograft.broker.report.ShareGroupChecks;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.cli.explain.ExplainGroupCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -46,15 +46,15 @@ public final class GroupCommand implements Callable<Integer> {
             name = "list",
             description = "List all consumer groups.",
             footer = {"", "Example:", "  lograft group list"})
-    static final class ListGroups extends ClusterVerb {
+    static final class ListGroups extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             List<GroupListing> all = cluster.admin().groups().list();
-            List<GroupListing> groups = QueueGroups.withoutQueues(all);
+            List<GroupListing> groups = ShareGroupChecks.withoutQueues(all);
             Map<String, OptionalLong> lags = cluster.admin()
                     .groups()
                     .lags(groups.stream().map(GroupListing::groupId).toList());
-            Table table = new Table("GROUP", "STATE", "KIND", "MEMBERS", "COORDINATOR", "LAG");
+            TextTable table = new TextTable("GROUP", "STATE", "KIND", "MEMBERS", "COORDINATOR", "LAG");
             groups.forEach(group -> table.row(
                     group.groupId(),
                     group.state(),
@@ -62,7 +62,7 @@ public final class GroupCommand implements Callable<Integer> {
                     group.memberCount(),
                     group.coordinator(),
                     DescribeGroupCommand.number(lags.get(group.groupId()))));
-            return Result.of(
+            return CommandResult.of(
                     groups.stream()
                             .map(group -> GroupJson.Listed.of(group, lags.get(group.groupId())))
                             .toList(),
@@ -82,21 +82,21 @@ public final class GroupCommand implements Callable<Integer> {
             name = "delete",
             description = "Delete a group without members, with its offsets.",
             footer = {"", "Example:", "  lograft group delete billing"})
-    static final class Delete extends ClusterVerb {
+    static final class Delete extends ConnectedCommand {
         @Mixin
-        private GroupName name;
+        private GroupIdOption name;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             String group = name.id();
             try {
                 cluster.admin().groups().delete(group);
             } catch (LograftException refused) {
                 throw refused.code() == ErrorCode.INCONSISTENT_GROUP_PROTOCOL
-                        ? QueueGroups.refusal(group, "delete")
+                        ? ShareGroupChecks.refusal(group, "delete")
                         : refused;
             }
-            return Result.of(new Result.Deleted(group), "deleted group " + group);
+            return CommandResult.of(new CommandResult.Deleted(group), "deleted group " + group);
         }
     }
 }

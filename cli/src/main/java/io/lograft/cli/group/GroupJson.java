@@ -1,7 +1,7 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.Absent;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.SentinelOptionals;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.group.OffsetMove;
@@ -39,7 +39,7 @@ public final class GroupJson {
                     group.groupId(),
                     group.state(),
                     group.kind(),
-                    Absent.ifEmpty(group.assignor()),
+                    SentinelOptionals.ifEmpty(group.assignor()),
                     group.epoch(),
                     group.coordinator().brokerId(),
                     group.coordinator().address(),

@@ -1,15 +1,15 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.PartitionList;
-import io.lograft.broker.report.QueueGroups;
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.report.PartitionOffsetsTextCodec;
+import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.PointInTime;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Terminal;
+import io.lograft.cli.TextTable;
+import io.lograft.cli.TimestampParser;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
@@ -50,11 +50,11 @@ import picocli.CommandLine.Option;
             "On a terminal the command asks for confirmation. In a script it does not."
         },
         footer = {"", "Example:", "  lograft group reset-offsets billing --topic orders:3 --to-earliest --dry-run"})
-final class ResetOffsetsCommand extends ClusterVerb {
+final class ResetOffsetsCommand extends ConnectedCommand {
     private static final Pattern TOPIC = Pattern.compile("([^:]+)(?::([0-9]{1,9}(?:,[0-9]{1,9})*))?");
 
     @Mixin
-    private GroupName group;
+    private GroupIdOption group;
 
     @Option(
             names = "--topic",
@@ -97,7 +97,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
                 names = "--to-timestamp",
                 required = true,
                 paramLabel = "T",
-                description = "To the first record at or after this time: " + PointInTime.FORMS
+                description = "To the first record at or after this time: " + TimestampParser.FORMS
                         + ". To the log end if there is no such record.")
         private String timestamp;
 
@@ -127,14 +127,14 @@ final class ResetOffsetsCommand extends ClusterVerb {
     private record Plan(List<OffsetMove> moves, SortedSet<TopicPartition> leftAlone, Optional<Instant> time) {}
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         String id = group.id();
         Plan plan = plan(cluster, id);
         boolean isToChange = !isDryRun && !plan.moves().isEmpty();
         boolean isAsking = isToChange && !isExecute && Terminal.isInteractive();
         if (isAsking) {
             checkUnused(cluster, id);
-            PrintStream shown = context.forPeople();
+            PrintStream shown = context.messageStream();
             shown.print(table(plan).render());
             isToChange = Terminal.confirms("Move the offsets of group " + id + "?", shown);
         }
@@ -147,7 +147,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
         }
         Optional<String> undo = isToChange ? undo(context, id, plan.moves(), isNewGroup) : Optional.empty();
         boolean isChanged = isToChange;
-        return Result.of(json(id, plan, isChanged, undo), out -> {
+        return CommandResult.of(json(id, plan, isChanged, undo), out -> {
             if (!isAsking) {
                 out.print(table(plan));
             }
@@ -181,7 +181,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
         if (!topics.isEmpty() || isAllTopics) {
             throw wrongUsage("--to-offsets names its partitions itself: leave --topic and --all-topics out");
         }
-        Map<TopicPartition, Long> offsets = parsed("--to-offsets", target.offsets, PartitionList::parse);
+        Map<TopicPartition, Long> offsets = parsed("--to-offsets", target.offsets, PartitionOffsetsTextCodec::parse);
         Map<TopicPartition, Long> ends = new TreeMap<>();
         cluster.admin()
                 .groups()
@@ -213,10 +213,10 @@ final class ResetOffsetsCommand extends ClusterVerb {
 
     private Optional<Instant> time() {
         if (target.timestamp != null) {
-            return Optional.of(parsed("--to-timestamp", target.timestamp, PointInTime::parse));
+            return Optional.of(parsed("--to-timestamp", target.timestamp, TimestampParser::parse));
         }
         if (target.datetime != null) {
-            return Optional.of(parsed("--to-datetime", target.datetime, PointInTime::parseUtc));
+            return Optional.of(parsed("--to-datetime", target.datetime, TimestampParser::parseUtc));
         }
         return Optional.ofNullable(target.duration)
                 .map(text -> Instant.now().minus(parsed("--by-duration", text, ResetOffsetsCommand::duration)));
@@ -289,11 +289,11 @@ final class ResetOffsetsCommand extends ClusterVerb {
     private static void checkUnused(Lograft cluster, String id) {
         cluster.admin().groups().list().stream()
                 .filter(listed -> listed.groupId().equals(id))
-                .filter(listed -> listed.memberCount() > 0 || QueueGroups.isQueue(listed.kind()))
+                .filter(listed -> listed.memberCount() > 0 || ShareGroupChecks.isQueue(listed.kind()))
                 .findFirst()
                 .ifPresent(listed -> {
-                    if (QueueGroups.isQueue(listed.kind())) {
-                        throw QueueGroups.refusal(id, "reset");
+                    if (ShareGroupChecks.isQueue(listed.kind())) {
+                        throw ShareGroupChecks.refusal(id, "reset");
                     }
                     throw new LograftException(
                             ErrorCode.GROUP_NOT_EMPTY,
@@ -304,8 +304,8 @@ final class ResetOffsetsCommand extends ClusterVerb {
 
     // ---- output
 
-    private static Table table(Plan plan) {
-        Table table = new Table("TOPIC", "PARTITION", "OLD", "NEW", "NOTE");
+    private static TextTable table(Plan plan) {
+        TextTable table = new TextTable("TOPIC", "PARTITION", "OLD", "NEW", "NOTE");
         plan.moves()
                 .forEach(move -> table.row(
                         move.topicPartition().topic(),
@@ -331,10 +331,10 @@ final class ResetOffsetsCommand extends ClusterVerb {
                 .forEach(move -> before.put(move.topicPartition(), move.before().getAsLong()));
         String command = context.againstThisCluster("lograft group ");
         if (!before.isEmpty()) {
-            return Optional.of(command + "reset-offsets " + TerminalText.shellWord(id) + " --to-offsets "
-                    + PartitionList.write(before) + " --execute");
+            return Optional.of(command + "reset-offsets " + TerminalEscaper.shellWord(id) + " --to-offsets "
+                    + PartitionOffsetsTextCodec.write(before) + " --execute");
         }
-        return isNewGroup ? Optional.of(command + "delete " + TerminalText.shellWord(id)) : Optional.empty();
+        return isNewGroup ? Optional.of(command + "delete " + TerminalEscaper.shellWord(id)) : Optional.empty();
     }
 
     private GroupJson.Reset json(String id, Plan plan, boolean isChanged, Optional<String> undo) {

@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import static io.lograft.cli.kafka.ToolClients.await;
+import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.LineReader;
@@ -26,21 +26,25 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Implements {@code kafka-acls.sh}, which lists, adds and removes ACLs. */
 final class AclTool {
-    private static final ToolSyntax ACLS = new ToolSyntax("kafka-acls.sh")
+    private static final KafkaToolOptionParser ACLS = new KafkaToolOptionParser("kafka-acls.sh")
             .flags("add", "remove", "list", "cluster", "producer", "consumer", "idempotent", "force")
             .values("topic", "group", "transactional-id", "delegation-token", "user-principal")
             .values("resource-pattern-type", "operation", "principal")
             .values("allow-principal", "deny-principal", "allow-host", "deny-host")
-            .refused(ToolSyntax.NO_CONTROLLERS, "bootstrap-controller", "authorizer", "authorizer-properties");
+            .refused(
+                    KafkaToolOptionParser.NO_CONTROLLERS,
+                    "bootstrap-controller",
+                    "authorizer",
+                    "authorizer-properties");
 
     private AclTool() {}
 
-    static Translation acls(List<String> arguments, ToolLookups surroundings) {
-        ToolLine line = ACLS.parse(arguments, surroundings);
-        AclChoice choice = new AclChoice(line);
+    static TranslatedKafkaCommand acls(List<String> arguments, KafkaToolLookups lookups) {
+        KafkaToolCommandLine line = ACLS.parse(arguments, lookups);
+        AclToolOptions choice = new AclToolOptions(line);
         String action = line.action("add", "remove", "list");
         if (action.equals("list")) {
-            line.only(
+            line.allowOnly(
                     action,
                     "topic",
                     "group",
@@ -61,17 +65,18 @@ final class AclTool {
                                     : PatternType.ANY))
                     : choice.resources();
             List<String> principals = choice.principals("principal");
-            return Translation.by(line, (clients, out) -> list(clients.admin(), resources, principals, out));
+            return TranslatedKafkaCommand.by(line, (clients, out) -> list(clients.admin(), resources, principals, out));
         }
         line.atMostOne(action, "principal");
         Map<ResourcePatternFilter, List<AccessControlEntry>> acls = choice.acls();
         if (action.equals("remove")) {
-            return Translation.by(line, (clients, out) -> remove(clients.admin(), acls, line.has("force"), out));
+            return TranslatedKafkaCommand.by(
+                    line, (clients, out) -> remove(clients.admin(), acls, line.has("force"), out));
         }
         if (!choice.patternType().isSpecific()) {
             throw new WrongToolUsageException("--add takes --resource-pattern-type literal or prefixed");
         }
-        return Translation.by(line, (clients, out) -> add(clients.admin(), acls, out));
+        return TranslatedKafkaCommand.by(line, (clients, out) -> add(clients.admin(), acls, out));
     }
 
     private static void list(

@@ -20,7 +20,7 @@ record ConfigEntity(String type, Optional<String> name) {
     private static final List<String> WITH_DEFAULT = List.of("brokers", "users", "clients", "ips");
 
     /** One entity, or a user and a client. */
-    static List<ConfigEntity> of(ToolLine line) {
+    static List<ConfigEntity> of(KafkaToolCommandLine line) {
         Set<ConfigEntity> entities = new LinkedHashSet<>(byType(line));
         for (String type : TYPES) {
             String option = type.equals("client-metrics") ? type : singular(type);
@@ -44,7 +44,7 @@ record ConfigEntity(String type, Optional<String> name) {
     }
 
     /** Pairs entity types with entity names, in command-line order. */
-    private static List<ConfigEntity> byType(ToolLine line) {
+    private static List<ConfigEntity> byType(KafkaToolCommandLine line) {
         List<String> names = new ArrayList<>();
         line.options().forEach((option, values) -> {
             if (option.equals("entity-name")) {

@@ -1,9 +1,9 @@
 package io.lograft.cli.kafka;
 
-import static io.lograft.cli.kafka.Translation.step;
+import static io.lograft.cli.kafka.TranslatedKafkaCommand.step;
 
-import io.lograft.cli.kafka.Translation.Shape;
-import io.lograft.cli.kafka.Translation.Work;
+import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
+import io.lograft.cli.kafka.TranslatedKafkaCommand.Work;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,59 +11,59 @@ import java.util.regex.Pattern;
 
 /** Implements {@code kafka-configs.sh}, by translating its command line into a command or admin calls. Pure. */
 final class ConfigTool {
-    private static final ToolSyntax CONFIGS = new ToolSyntax("kafka-configs.sh")
+    private static final KafkaToolOptionParser CONFIGS = new KafkaToolOptionParser("kafka-configs.sh")
             .flags("alter", "describe", "all", "entity-default")
             .flags("broker-defaults", "client-defaults", "user-defaults", "ip-defaults")
             .values("entity-type", "entity-name", "add-config", "add-config-file", "delete-config")
             .values("topic", "broker", "broker-logger", "client", "user", "ip", "group", "client-metrics")
             .ignored("there is no confirmation before a change", "force")
-            .refused(ToolSyntax.NO_CONTROLLERS, "bootstrap-controller");
+            .refused(KafkaToolOptionParser.NO_CONTROLLERS, "bootstrap-controller");
 
     /** The settings to set, and the keys to delete. */
     record Change(Map<String, String> set, List<String> deleted) {}
 
     private ConfigTool() {}
 
-    static Translation configs(List<String> arguments, ToolLookups surroundings) {
-        ToolLine line = CONFIGS.parse(arguments, surroundings);
+    static TranslatedKafkaCommand configs(List<String> arguments, KafkaToolLookups lookups) {
+        KafkaToolCommandLine line = CONFIGS.parse(arguments, lookups);
         List<ConfigEntity> entities = ConfigEntity.of(line);
         ConfigEntity first = entities.get(0);
         if (line.action("alter", "describe").equals("describe")) {
             List.of("add-config", "add-config-file", "delete-config").forEach(name -> line.atMostOne("describe", name));
-            return Translation.by(
+            return TranslatedKafkaCommand.by(
                     line,
                     first.hasQuotas()
-                            ? new QuotaConfigs(entities)::describe
-                            : new ResourceConfigs(first).description(line.has("all")));
+                            ? new QuotaAndScramConfigTool(entities)::describe
+                            : new ResourceConfigTool(first).description(line.has("all")));
         }
         if (entities.stream().anyMatch(entity -> entity.name().isEmpty())) {
             throw new WrongToolUsageException("kafka-configs.sh --alter needs --entity-name or --entity-default");
         }
-        Change change = change(line, surroundings);
+        Change change = change(line, lookups);
         String name = first.name().orElseThrow();
         String done = first.isDefault()
                 ? "Completed updating default config for " + first.type() + " in the cluster."
                 : "Completed updating config for " + first.singular() + " " + name + ".";
         if (first.type().equals("topics")) {
-            ToolLine.Command command = line.command("topic", "alter", name);
+            KafkaToolCommandLine.Command command = line.command("topic", "alter", name);
             change.set().forEach((key, value) -> command.with("--config", key + "=" + value));
-            return Translation.of(
-                    line, step(command.with("--remove", change.deleted()), new Shape.Sentence(done + "\n")));
+            return TranslatedKafkaCommand.of(
+                    line, step(command.with("--remove", change.deleted()), new Output.FixedText(done + "\n")));
         }
         Work work = first.hasQuotas()
-                ? new QuotaConfigs(entities).alteration(change)
-                : new ResourceConfigs(first).alteration(change);
-        return Translation.by(line, (clients, out) -> {
+                ? new QuotaAndScramConfigTool(entities).alteration(change)
+                : new ResourceConfigTool(first).alteration(change);
+        return TranslatedKafkaCommand.by(line, (clients, out) -> {
             work.run(clients, out);
             out.println(done);
         });
     }
 
-    private static Change change(ToolLine line, ToolLookups surroundings) {
+    private static Change change(KafkaToolCommandLine line, KafkaToolLookups lookups) {
         Map<String, String> set = new LinkedHashMap<>();
         line.one("add-config-file")
-                .ifPresent(file ->
-                        ToolSettings.ofFile(file, surroundings).forEach((key, value) -> set.put(key, value.strip())));
+                .ifPresent(file -> KafkaToolPropertiesParser.ofFile(file, lookups)
+                        .forEach((key, value) -> set.put(key, value.strip())));
         line.all("add-config").forEach(list -> set.putAll(settings(list)));
         List<String> deleted = line.all("delete-config").stream()
                 .flatMap(list -> Pattern.compile(",").splitAsStream(list))

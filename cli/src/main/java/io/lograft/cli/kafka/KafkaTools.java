@@ -2,16 +2,16 @@ package io.lograft.cli.kafka;
 
 import io.lograft.broker.app.logging.LoggingSetup;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.FileTrouble;
-import io.lograft.cli.KafkaOptions;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.EscapingPrintStream;
+import io.lograft.cli.FileErrorMessages;
+import io.lograft.cli.KafkaOptsVariable;
+import io.lograft.cli.KafkaToolOutputFormat;
 import io.lograft.cli.Main;
 import io.lograft.cli.ProcessLocale;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.TextStream;
-import io.lograft.cli.ToolFormat;
-import io.lograft.cli.kafka.Translation.Shape;
-import io.lograft.cli.kafka.Translation.Step;
+import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
+import io.lograft.cli.kafka.TranslatedKafkaCommand.Step;
 import io.lograft.client.Admin;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
@@ -54,25 +54,25 @@ public final class KafkaTools {
     private static final int DONE = 0;
     private static final int FAILED = 1;
 
-    private static final SortedMap<String, BiFunction<List<String>, ToolLookups, Translation>> TOOLS =
+    private static final SortedMap<String, BiFunction<List<String>, KafkaToolLookups, TranslatedKafkaCommand>> TOOLS =
             new TreeMap<>(Map.ofEntries(
-                    Map.entry("kafka-topics", TopicTools::topics),
+                    Map.entry("kafka-topics", KafkaTopicsTool::topics),
                     Map.entry("kafka-configs", ConfigTool::configs),
                     Map.entry("kafka-acls", AclTool::acls),
-                    Map.entry("kafka-cluster", ClusterTools::cluster),
-                    Map.entry("kafka-broker-api-versions", ClusterTools::versions),
-                    Map.entry("kafka-get-offsets", OffsetTool::offsets),
-                    Map.entry("kafka-leader-election", PartitionTools::elections),
-                    Map.entry("kafka-delete-records", PartitionTools::deletions),
-                    Map.entry("kafka-consumer-groups", GroupTools::groups),
+                    Map.entry("kafka-cluster", KafkaClusterTools::cluster),
+                    Map.entry("kafka-broker-api-versions", KafkaClusterTools::versions),
+                    Map.entry("kafka-get-offsets", GetOffsetsTool::offsets),
+                    Map.entry("kafka-leader-election", ElectionAndDeleteRecordsTools::elections),
+                    Map.entry("kafka-delete-records", ElectionAndDeleteRecordsTools::deletions),
+                    Map.entry("kafka-consumer-groups", ConsumerGroupsTool::groups),
                     Map.entry("kafka-share-groups", ShareGroupTool::groups),
                     Map.entry("kafka-console-share-consumer", ShareConsumerTool::consume),
                     Map.entry("kafka-transactions", TransactionTool::transactions),
-                    Map.entry("kafka-reassign-partitions", ReplicaTools::reassign),
-                    Map.entry("kafka-console-producer", RecordTools::produce),
-                    Map.entry("kafka-console-consumer", RecordTools::consume),
-                    Map.entry("kafka-producer-perf-test", RecordTools::measureProducer),
-                    Map.entry("kafka-consumer-perf-test", RecordTools::measureConsumer)));
+                    Map.entry("kafka-reassign-partitions", ReassignPartitionsTool::reassign),
+                    Map.entry("kafka-console-producer", ProducerAndConsumerTools::produce),
+                    Map.entry("kafka-console-consumer", ProducerAndConsumerTools::consume),
+                    Map.entry("kafka-producer-perf-test", ProducerAndConsumerTools::measureProducer),
+                    Map.entry("kafka-consumer-perf-test", ProducerAndConsumerTools::measureConsumer)));
 
     /** {@code kafka-run-class.sh} names a tool by its class, of whatever package it was in that release. */
     private static final Map<String, String> CLASSES = Map.ofEntries(
@@ -90,10 +90,10 @@ public final class KafkaTools {
             Map.entry("ConsoleShareConsumer", "kafka-console-share-consumer"));
 
     private final Map<String, String> environment;
-    private final ResultStream out;
+    private final CommandOutputStream out;
     private final PrintStream err;
 
-    private KafkaTools(Map<String, String> environment, ResultStream out, PrintStream err) {
+    private KafkaTools(Map<String, String> environment, CommandOutputStream out, PrintStream err) {
         this.environment = environment;
         this.out = out;
         this.err = err;
@@ -103,15 +103,16 @@ public final class KafkaTools {
     public static void main(String[] args) {
         ProcessLocale.useEnglish();
         System.setProperty(LoggingSetup.KAFKA_TOOL_PROPERTY, "true");
-        KafkaOptions.applyToCommand(System.getenv());
+        KafkaOptsVariable.applyToCommand(System.getenv());
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
-        System.exit(run(Arrays.asList(args), System.getenv(), ResultStream.standard(), err));
+        System.exit(run(Arrays.asList(args), System.getenv(), CommandOutputStream.standard(), err));
     }
 
     /** Runs one command line and returns its exit status; never exits the JVM. */
-    public static int run(List<String> args, Map<String, String> environment, ResultStream out, PrintStream err) {
+    public static int run(
+            List<String> args, Map<String, String> environment, CommandOutputStream out, PrintStream err) {
         String tool = args.get(0).replaceFirst("\\.sh$", "");
-        return new KafkaTools(environment, out, new TextStream(err)).run(tool, args.subList(1, args.size()));
+        return new KafkaTools(environment, out, new EscapingPrintStream(err)).run(tool, args.subList(1, args.size()));
     }
 
     /** Names of all tools, without {@code .sh}. */
@@ -120,17 +121,17 @@ public final class KafkaTools {
     }
 
     /** Translates a command line; throws {@link WrongToolUsageException}. */
-    static Translation translate(String tool, List<String> arguments, ToolLookups surroundings) {
+    static TranslatedKafkaCommand translate(String tool, List<String> arguments, KafkaToolLookups lookups) {
         if (tool.equals("kafka-run-class") && !arguments.isEmpty()) {
             String className = arguments.get(0);
             String named = CLASSES.getOrDefault(className.substring(className.lastIndexOf('.') + 1), className);
-            return translate(named, arguments.subList(1, arguments.size()), surroundings);
+            return translate(named, arguments.subList(1, arguments.size()), lookups);
         }
         if (!TOOLS.containsKey(tool)) {
             throw new WrongToolUsageException(
                     "there is no " + tool + " here, but " + String.join(", ", TOOLS.keySet()));
         }
-        return TOOLS.get(tool).apply(arguments, surroundings);
+        return TOOLS.get(tool).apply(arguments, lookups);
     }
 
     private int run(String tool, List<String> arguments) {
@@ -139,11 +140,11 @@ public final class KafkaTools {
         }
         int status = DONE;
         try {
-            Translation translation = translate(tool, arguments, new Lookups());
-            KafkaOptions.notesOfCommand(environment).forEach(note -> err.println("note: " + note));
+            TranslatedKafkaCommand translation = translate(tool, arguments, new Lookups());
+            KafkaOptsVariable.notesOfCommand(environment).forEach(note -> err.println("note: " + note));
             translation.line().notes().forEach(note -> err.println("note: " + note));
             status = run(translation);
-            out.deliver();
+            out.flushChecked();
         } catch (WrongToolUsageException e) {
             if (e.isHelp()) {
                 out.print(e.getMessage() + "\n");
@@ -181,8 +182,8 @@ public final class KafkaTools {
         return (isKnown ? error.name() : "INVALID_CONFIG") + ": " + reasons;
     }
 
-    private int run(Translation translation) {
-        try (ToolClients clients = new ToolClients(translation.line(), environment, err)) {
+    private int run(TranslatedKafkaCommand translation) {
+        try (KafkaToolClients clients = new KafkaToolClients(translation.line(), environment, err)) {
             translation.work().run(clients, out);
             clients.disconnect();
             int status = DONE;
@@ -195,17 +196,22 @@ public final class KafkaTools {
 
     private int run(Step step, Credentials credentials) {
         return switch (step.shape()) {
-            case Shape.AsItIs unchanged -> command(step, credentials, ToolFormat.NONE, ResultStream.to(out), err);
-            case Shape.Whole whole -> run(step, whole, credentials);
-            case Shape.Sentence sentence -> {
+            case Output.Passthrough unchanged ->
+                command(step, credentials, KafkaToolOutputFormat.NONE, CommandOutputStream.to(out), err);
+            case Output.Formatted formatted -> run(step, formatted, credentials);
+            case Output.FixedText fixedText -> {
                 int status = command(
-                        step, credentials, ToolFormat.NONE, ResultStream.to(OutputStream.nullOutputStream()), err);
-                out.print(status == DONE ? sentence.text() : "");
+                        step,
+                        credentials,
+                        KafkaToolOutputFormat.NONE,
+                        CommandOutputStream.to(OutputStream.nullOutputStream()),
+                        err);
+                out.print(status == DONE ? fixedText.text() : "");
                 yield status;
             }
-            case Shape.Records records -> {
+            case Output.Records records -> {
                 AtomicLong count = new AtomicLong();
-                ToolFormat counting = ToolFormat.ofRecords(record -> {
+                KafkaToolOutputFormat counting = KafkaToolOutputFormat.ofRecords(record -> {
                     byte[] text = records.format().print(record);
                     count.incrementAndGet();
                     return text;
@@ -222,16 +228,18 @@ public final class KafkaTools {
      * Runs a step and formats its result. A command may have a result and still fail, such as an election that succeeds
      * for only some partitions.
      */
-    private int run(Step step, Shape.Whole shape, Credentials credentials) {
-        List<Result> results = new ArrayList<>();
+    private int run(Step step, Output.Formatted shape, Credentials credentials) {
+        List<CommandResult> results = new ArrayList<>();
         ByteArrayOutputStream heldBack = new ByteArrayOutputStream();
         PrintStream notes =
                 step.isHarmless().isPresent() ? new PrintStream(heldBack, true, StandardCharsets.UTF_8) : err;
-        int status = command(step, credentials, ToolFormat.ofResults(results::add), ResultStream.to(out), notes);
-        Optional<Result> result =
-                results.stream().filter(told -> told.document().isPresent()).findFirst();
-        result.map(shape.print()).ifPresent(out::print);
-        result.map(shape.aside()).ifPresent(err::print);
+        int status = command(
+                step, credentials, KafkaToolOutputFormat.ofResults(results::add), CommandOutputStream.to(out), notes);
+        Optional<CommandResult> result = results.stream()
+                .filter(printed -> printed.document().isPresent())
+                .findFirst();
+        result.map(shape.stdout()).ifPresent(out::print);
+        result.map(shape.stderr()).ifPresent(err::print);
         if (status == DONE || step.isHarmless().flatMap(result::filter).isPresent()) {
             return DONE;
         }
@@ -239,7 +247,12 @@ public final class KafkaTools {
         return FAILED;
     }
 
-    private int command(Step step, Credentials credentials, ToolFormat format, ResultStream output, PrintStream notes) {
+    private int command(
+            Step step,
+            Credentials credentials,
+            KafkaToolOutputFormat format,
+            CommandOutputStream output,
+            PrintStream notes) {
         return status(Main.run(step.command().toArray(String[]::new), environment, credentials, format, output, notes));
     }
 
@@ -249,24 +262,24 @@ public final class KafkaTools {
     }
 
     /** Asks the cluster, and reads files. */
-    private final class Lookups implements ToolLookups {
+    private final class Lookups implements KafkaToolLookups {
         @Override
-        public List<String> topics(ToolLine line) {
+        public List<String> topics(KafkaToolCommandLine line) {
             return names(line, admin -> admin.listTopics().stream().map(TopicListing::name));
         }
 
         @Override
-        public List<String> groups(ToolLine line) {
+        public List<String> groups(KafkaToolCommandLine line) {
             return names(
                     line,
                     admin -> admin.groups().list().stream()
-                            .filter(group -> !group.kind().equals(GroupShapes.SHARE))
+                            .filter(group -> !group.kind().equals(ConsumerGroupsToolFormatter.SHARE))
                             .map(group -> group.groupId()));
         }
 
-        private List<String> names(ToolLine line, Function<Admin, Stream<String>> question) {
-            try (ToolClients clients = new ToolClients(line, environment, err)) {
-                return question.apply(clients.lograft().admin()).sorted().toList();
+        private List<String> names(KafkaToolCommandLine line, Function<Admin, Stream<String>> query) {
+            try (KafkaToolClients clients = new KafkaToolClients(line, environment, err)) {
+                return query.apply(clients.lograft().admin()).sorted().toList();
             }
         }
 
@@ -281,7 +294,7 @@ public final class KafkaTools {
             } catch (NoSuchFileException e) {
                 throw new WrongToolUsageException("there is no file " + file);
             } catch (IOException e) {
-                throw new WrongToolUsageException("file " + file + " cannot be read: " + FileTrouble.text(e));
+                throw new WrongToolUsageException("file " + file + " cannot be read: " + FileErrorMessages.text(e));
             }
         }
     }

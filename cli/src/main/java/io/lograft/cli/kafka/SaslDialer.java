@@ -76,7 +76,7 @@ final class SaslDialer implements AutoCloseable {
             socket.connect(new InetSocketAddress(Utils.getHost(address), Utils.getPort(address)), TIMEOUT_MS);
             socket.setSoTimeout(TIMEOUT_MS);
             Socket ready = isEncrypted ? encrypted(socket, Utils.getHost(address)) : socket;
-            Subject.callAs(login.subject(), () -> signIn(ready));
+            Subject.callAs(login.subject(), () -> authenticate(ready));
             ready.setSoTimeout(0);
             return ready;
         } catch (IOException | CompletionException failed) {
@@ -98,9 +98,9 @@ final class SaslDialer implements AutoCloseable {
         }
     }
 
-    private Socket signIn(Socket socket) throws IOException {
+    private Socket authenticate(Socket socket) throws IOException {
         SaslHandshakeResponse offer = (SaslHandshakeResponse)
-                ask(socket, new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(mechanism), VERSION));
+                send(socket, new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(mechanism), VERSION));
         if (offer.error() != Errors.NONE) {
             throw new IOException(mechanism + " is not enabled");
         }
@@ -114,18 +114,18 @@ final class SaslDialer implements AutoCloseable {
                 secrets);
         byte[] message = client.evaluateChallenge(new byte[0]);
         while (message != null) {
-            SaslAuthenticateResponse answer = (SaslAuthenticateResponse) ask(
+            SaslAuthenticateResponse response = (SaslAuthenticateResponse) send(
                     socket,
                     new SaslAuthenticateRequest(new SaslAuthenticateRequestData().setAuthBytes(message), VERSION));
-            if (answer.error() != Errors.NONE) {
-                throw new IOException(answer.errorMessage());
+            if (response.error() != Errors.NONE) {
+                throw new IOException(response.errorMessage());
             }
-            message = client.isComplete() ? null : client.evaluateChallenge(answer.saslAuthBytes());
+            message = client.isComplete() ? null : client.evaluateChallenge(response.saslAuthBytes());
         }
         return socket;
     }
 
-    private static AbstractResponse ask(Socket socket, AbstractRequest request) throws IOException {
+    private static AbstractResponse send(Socket socket, AbstractRequest request) throws IOException {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 0);
         ByteBuffer body = request.serializeWithHeader(header);
         socket.getOutputStream()

@@ -27,7 +27,7 @@ final class SaslTunnel implements AutoCloseable {
     private final SaslDialer dialer;
     private final List<String> listeners;
     private final PrintStream err;
-    private final Path entrance;
+    private final Path socketPath;
     private final ServerSocketChannel server;
     private volatile String lastFailure = "";
 
@@ -42,11 +42,11 @@ final class SaslTunnel implements AutoCloseable {
         this.listeners = listeners;
         this.err = err;
         try {
-            entrance = Files.createTempDirectory("lograft-").resolve("socket");
+            socketPath = Files.createTempDirectory("lograft-").resolve("socket");
             // Clean up even if Ctrl-C ends the command.
-            entrance.getParent().toFile().deleteOnExit();
-            entrance.toFile().deleteOnExit();
-            server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(entrance));
+            socketPath.getParent().toFile().deleteOnExit();
+            socketPath.toFile().deleteOnExit();
+            server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socketPath));
         } catch (IOException failed) {
             dialer.close();
             throw new CliFailure("STORAGE_ERROR", "this sign-in needs a socket in java.io.tmpdir: " + failed);
@@ -55,7 +55,7 @@ final class SaslTunnel implements AutoCloseable {
     }
 
     Credentials credentials() {
-        return Credentials.ofTunnel(entrance);
+        return Credentials.ofTunnel(socketPath);
     }
 
     private static void start(Runnable work) {
@@ -66,14 +66,14 @@ final class SaslTunnel implements AutoCloseable {
         try {
             while (true) {
                 SocketChannel client = server.accept();
-                start(() -> carry(client));
+                start(() -> forward(client));
             }
         } catch (IOException ended) {
             report(ended);
         }
     }
 
-    private void carry(SocketChannel client) {
+    private void forward(SocketChannel client) {
         try (client;
                 Socket broker = dial()) {
             InputStream answers = broker.getInputStream();
@@ -118,10 +118,10 @@ final class SaslTunnel implements AutoCloseable {
     public void close() {
         try (dialer) {
             server.close();
-            Files.deleteIfExists(entrance);
-            Files.deleteIfExists(entrance.getParent());
+            Files.deleteIfExists(socketPath);
+            Files.deleteIfExists(socketPath.getParent());
         } catch (IOException failed) {
-            err.println("note: " + entrance + " cannot be removed: " + failed.getMessage());
+            err.println("note: " + socketPath + " cannot be removed: " + failed.getMessage());
         }
     }
 }

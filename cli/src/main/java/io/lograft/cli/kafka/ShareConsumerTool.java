@@ -19,9 +19,10 @@ import org.apache.kafka.clients.consumer.ShareConsumer;
  * {@code kafka-console-share-consumer.sh}. It uses Kafka's client, so that a group which it creates has Kafka's defaults.
  * A record is acknowledged only after it was written out.
  */
-record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, ConsoleFormat format, Limits limits)
-        implements Translation.Work {
-    private static final ToolSyntax SYNTAX = new ToolSyntax("kafka-console-share-consumer.sh")
+record ShareConsumerTool(
+        String topic, String group, AcknowledgeType acknowledgeType, ConsoleConsumerFormatter format, Limits limits)
+        implements TranslatedKafkaCommand.Work {
+    private static final KafkaToolOptionParser SYNTAX = new KafkaToolOptionParser("kafka-console-share-consumer.sh")
             .values("topic", "group", "max-messages", "timeout-ms", "property", "command-property")
             .values("formatter", "formatter-config", "key-deserializer", "value-deserializer")
             .flags("release", "reject", "reject-message-on-error")
@@ -32,7 +33,7 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
 
     private static final int POLL_RECORDS_MAX = 500;
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * When the tool ends.
@@ -42,19 +43,20 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
      */
     record Limits(long recordsMax, long idleMs, boolean endsAtBadRecord) {}
 
-    static Translation consume(List<String> arguments, ToolLookups surroundings) {
-        ToolLine line = SYNTAX.parse(arguments, surroundings);
+    static TranslatedKafkaCommand consume(List<String> arguments, KafkaToolLookups lookups) {
+        KafkaToolCommandLine line = SYNTAX.parse(arguments, lookups);
         line.atMostOne("release", "reject");
-        AcknowledgeType verdict = line.has("release")
+        AcknowledgeType acknowledgeType = line.has("release")
                 ? AcknowledgeType.RELEASE
                 : line.has("reject") ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
-        return Translation.by(
+        return TranslatedKafkaCommand.by(
                 line,
                 new ShareConsumerTool(
-                        line.needed("topic"),
-                        RecordTools.group(line, new ClientOptions(line)).orElse("console-share-consumer"),
-                        verdict,
-                        RecordTools.format(line, surroundings),
+                        line.required("topic"),
+                        ProducerAndConsumerTools.group(line, new ClientConfigTranslator(line))
+                                .orElse("console-share-consumer"),
+                        acknowledgeType,
+                        ProducerAndConsumerTools.format(line, lookups),
                         new Limits(
                                 limit(line, "max-messages"),
                                 limit(line, "timeout-ms"),
@@ -62,14 +64,14 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
     }
 
     /** Parses a limit option. As in Kafka, -1 means no limit. */
-    private static long limit(ToolLine line, String name) {
+    private static long limit(KafkaToolCommandLine line, String name) {
         return TransactionTool.number(line, name, -1, Long.MAX_VALUE)
                 .filter(number -> number >= 0)
                 .orElse(Long.MAX_VALUE);
     }
 
     @Override
-    public void run(ToolClients clients, PrintStream out) {
+    public void run(KafkaToolClients clients, PrintStream out) {
         Map<String, String> settings =
                 new HashMap<>(Map.of("group.id", group, "share.acknowledgement.mode", "explicit"));
         if (limits.recordsMax() < POLL_RECORDS_MAX) {
@@ -80,17 +82,17 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
         AtomicBoolean isStopped = new AtomicBoolean();
         try (GracefulExit exit = new GracefulExit();
                 ShareConsumer<byte[], byte[]> consumer = clients.shareConsumer(settings)) {
-            exit.onSignal(() -> isStopped.set(true), PATIENCE, consumer::wakeup);
+            exit.onSignal(() -> isStopped.set(true), SHUTDOWN_TIMEOUT, consumer::wakeup);
             consumer.subscribe(List.of(topic));
             long count = 0;
-            long heardNs = System.nanoTime();
+            long lastRecordNs = System.nanoTime();
             while (count < limits.recordsMax()
                     && !isStopped.get()
                     && !out.checkError()
-                    && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heardNs) <= limits.idleMs()) {
+                    && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastRecordNs) <= limits.idleMs()) {
                 int printed = printNext(consumer, limits.recordsMax() - count, out, clients.err());
                 count += printed;
-                heardNs = printed > 0 ? System.nanoTime() : heardNs;
+                lastRecordNs = printed > 0 ? System.nanoTime() : lastRecordNs;
             }
             clients.err().println("Processed a total of " + count + " messages");
         }
@@ -119,7 +121,7 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
 
     private AcknowledgeType print(ConsumerRecord<byte[], byte[]> record, PrintStream out, PrintStream err) {
         try {
-            out.writeBytes(format.print(new ConsoleFormat.Shown(
+            out.writeBytes(format.print(new ConsoleConsumerFormatter.PrintableRecord(
                     record.timestampType() + ":" + record.timestamp(),
                     record.partition(),
                     record.offset(),
@@ -130,7 +132,7 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
                             .toList(),
                     record::key,
                     record::value)));
-            return verdict;
+            return acknowledgeType;
         } catch (CliFailure unreadable) {
             if (limits.endsAtBadRecord()) {
                 throw unreadable;

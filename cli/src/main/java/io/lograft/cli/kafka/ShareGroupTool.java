@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import static io.lograft.cli.kafka.ToolClients.await;
+import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Implements {@code kafka-share-groups.sh} with Kafka's admin client. */
 final class ShareGroupTool {
-    private static final ToolSyntax SYNTAX = new ToolSyntax("kafka-share-groups.sh")
+    private static final KafkaToolOptionParser SYNTAX = new KafkaToolOptionParser("kafka-share-groups.sh")
             .flags("list", "describe", "delete", "reset-offsets", "delete-offsets")
             .flags("all-groups", "members", "offsets", "verbose", "all-topics", "dry-run", "execute", "export")
             .flags("to-earliest", "to-latest", "to-current")
@@ -31,32 +31,33 @@ final class ShareGroupTool {
             .ignored("commands end by themselves if no broker answers", "timeout");
 
     /** The work for one group. */
-    private interface OfGroup {
-        void run(ToolClients clients, String group, PrintStream out);
+    private interface GroupAction {
+        void run(KafkaToolClients clients, String group, PrintStream out);
     }
 
     private ShareGroupTool() {}
 
-    static Translation groups(List<String> arguments, ToolLookups surroundings) {
-        ToolLine line = SYNTAX.parse(arguments, surroundings);
-        return Translation.by(
+    static TranslatedKafkaCommand groups(List<String> arguments, KafkaToolLookups lookups) {
+        KafkaToolCommandLine line = SYNTAX.parse(arguments, lookups);
+        return TranslatedKafkaCommand.by(
                 line,
                 switch (line.action("list", "describe", "delete", "reset-offsets", "delete-offsets")) {
                     case "list" -> list(line);
                     case "describe" -> each(line, describe(line));
                     case "delete" -> each(line, delete(line));
                     case "delete-offsets" -> deleteOffsets(line);
-                    default -> each(line, reset(line, surroundings));
+                    default -> each(line, reset(line, lookups));
                 });
     }
 
-    private static Translation.Work list(ToolLine line) {
-        line.only("list", "state", "all-groups", "verbose");
+    private static TranslatedKafkaCommand.Work list(KafkaToolCommandLine line) {
+        line.allowOnly("list", "state", "all-groups", "verbose");
         List<String> states = line.all("state").stream()
                 .flatMap(list -> Stream.of(list.split(",", -1)))
                 .map(String::strip)
                 .toList();
-        return (clients, out) -> out.print(ShareGroupShapes.listed(listed(clients.admin()), line.has("state"), states));
+        return (clients, out) ->
+                out.print(ShareGroupsToolFormatter.listed(listed(clients.admin()), line.has("state"), states));
     }
 
     private static List<GroupListing> listed(Admin admin) {
@@ -69,7 +70,7 @@ final class ShareGroupTool {
      * Runs the action for every selected group, even if some fail. It throws the first failure at the end, and prints
      * the others as notes.
      */
-    private static Translation.Work each(ToolLine line, OfGroup work) {
+    private static TranslatedKafkaCommand.Work each(KafkaToolCommandLine line, GroupAction work) {
         boolean isOfAll = line.action("group", "all-groups").equals("all-groups");
         return (clients, out) -> {
             List<String> groups = isOfAll
@@ -94,13 +95,13 @@ final class ShareGroupTool {
         };
     }
 
-    private static OfGroup describe(ToolLine line) {
-        line.only("describe", "group", "all-groups", "state", "members", "offsets", "verbose");
+    private static GroupAction describe(KafkaToolCommandLine line) {
+        line.allowOnly("describe", "group", "all-groups", "state", "members", "offsets", "verbose");
         line.atMostOne("state", "members", "offsets");
         if (!line.all("state").isEmpty()) {
             throw new WrongToolUsageException("--state takes a value only with --list");
         }
-        ShareGroupShapes shapes = new ShareGroupShapes(line.has("verbose"));
+        ShareGroupsToolFormatter shapes = new ShareGroupsToolFormatter(line.has("verbose"));
         return (clients, group, out) -> {
             ShareGroupDescription described = described(clients.admin(), group);
             if (described.members().isEmpty()) {
@@ -128,8 +129,8 @@ final class ShareGroupTool {
     }
 
     /** Kafka's request deletes a consumer group too, so the kind is checked first. */
-    private static OfGroup delete(ToolLine line) {
-        line.only("delete", "group", "all-groups", "execute");
+    private static GroupAction delete(KafkaToolCommandLine line) {
+        line.allowOnly("delete", "group", "all-groups", "execute");
         return (clients, group, out) -> {
             described(clients.admin(), group);
             await(clients.admin().deleteShareGroups(List.of(group)).all());
@@ -137,9 +138,9 @@ final class ShareGroupTool {
         };
     }
 
-    private static Translation.Work deleteOffsets(ToolLine line) {
-        line.only("delete-offsets", "group", "topic", "execute");
-        String group = line.needed("group");
+    private static TranslatedKafkaCommand.Work deleteOffsets(KafkaToolCommandLine line) {
+        line.allowOnly("delete-offsets", "group", "topic", "execute");
+        String group = line.required("group");
         Set<String> topics = new TreeSet<>(line.all("topic"));
         if (topics.isEmpty() || topics.stream().anyMatch(topic -> topic.contains(":"))) {
             throw new WrongToolUsageException("--delete-offsets needs --topic, and takes only whole topics");
@@ -157,15 +158,15 @@ final class ShareGroupTool {
                     statuses.put(topic, "Error: " + refusal.getMessage());
                 }
             }
-            out.print(ShareGroupShapes.deleted(statuses));
+            out.print(ShareGroupsToolFormatter.deleted(statuses));
             if (!refusals.isEmpty()) {
                 throw refusals.getFirst();
             }
         };
     }
 
-    private static OfGroup reset(ToolLine line, ToolLookups surroundings) {
-        ShareReset reset = ShareReset.of(line, surroundings);
+    private static GroupAction reset(KafkaToolCommandLine line, KafkaToolLookups lookups) {
+        ShareGroupResetPlanner reset = ShareGroupResetPlanner.of(line, lookups);
         line.ignoreWith("dry-run", "execute");
         if (!line.has("execute") && !line.has("dry-run") && !line.has("export")) {
             line.notes().add("nothing is changed without --execute");
@@ -177,9 +178,9 @@ final class ShareGroupTool {
             }
             out.print(
                     line.has("export")
-                            ? ShareGroupShapes.exported(
-                                    line.all("group").size() == 1 ? "" : ResetFile.quoted(group) + ",", offsets)
-                            : ShareGroupShapes.moved(group, offsets));
+                            ? ShareGroupsToolFormatter.exported(
+                                    line.all("group").size() == 1 ? "" : OffsetResetCsv.quoted(group) + ",", offsets)
+                            : ShareGroupsToolFormatter.moved(group, offsets));
         };
     }
 }

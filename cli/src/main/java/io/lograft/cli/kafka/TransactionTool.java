@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import static io.lograft.cli.kafka.ToolClients.await;
+import static io.lograft.cli.kafka.KafkaToolClients.await;
 
 import io.lograft.cli.CliFailure;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
  * protocol describes them.
  */
 final class TransactionTool {
-    private static final ToolSyntax SYNTAX = new ToolSyntax("kafka-transactions.sh")
+    private static final KafkaToolOptionParser SYNTAX = new KafkaToolOptionParser("kafka-transactions.sh")
             .withSubcommand()
             .values("transactional-id", "duration-filter", "transactional-id-pattern", "topic", "partition")
             .values("broker-id", "start-offset", "producer-id", "producer-epoch", "coordinator-epoch")
@@ -29,10 +29,10 @@ final class TransactionTool {
 
     private TransactionTool() {}
 
-    static Translation transactions(List<String> arguments, ToolLookups surroundings) {
-        ToolLine line = SYNTAX.parse(arguments, surroundings);
-        String action = String.join(" ", line.plain());
-        return Translation.by(
+    static TranslatedKafkaCommand transactions(List<String> arguments, KafkaToolLookups lookups) {
+        KafkaToolCommandLine line = SYNTAX.parse(arguments, lookups);
+        String action = String.join(" ", line.positionals());
+        return TranslatedKafkaCommand.by(
                 line,
                 switch (action) {
                     case "list" -> list(line);
@@ -47,34 +47,36 @@ final class TransactionTool {
                 });
     }
 
-    private static Translation.Work list(ToolLine line) {
-        line.only("list", "duration-filter", "transactional-id-pattern");
+    private static TranslatedKafkaCommand.Work list(KafkaToolCommandLine line) {
+        line.allowOnly("list", "duration-filter", "transactional-id-pattern");
         ListTransactionsOptions options = new ListTransactionsOptions();
         number(line, "duration-filter", -1, Long.MAX_VALUE).ifPresent(options::filterOnDuration);
         line.one("transactional-id-pattern").ifPresent(options::filterOnTransactionalIdPattern);
-        return (clients, out) -> out.print(TransactionShapes.listed(
+        return (clients, out) -> out.print(TransactionsToolFormatter.listed(
                 await(clients.admin().listTransactions(options).allByBrokerId())));
     }
 
-    private static Translation.Work describe(ToolLine line) {
-        line.only("describe", "transactional-id");
-        String id = line.needed("transactional-id");
-        return (clients, out) -> out.print(TransactionShapes.described(
+    private static TranslatedKafkaCommand.Work describe(KafkaToolCommandLine line) {
+        line.allowOnly("describe", "transactional-id");
+        String id = line.required("transactional-id");
+        return (clients, out) -> out.print(TransactionsToolFormatter.described(
                 id,
                 await(clients.admin().describeTransactions(List.of(id)).description(id)),
                 System.currentTimeMillis()));
     }
 
-    private static Translation.Work describeProducers(ToolLine line) {
-        line.only("describe-producers", "topic", "partition", "broker-id");
+    private static TranslatedKafkaCommand.Work describeProducers(KafkaToolCommandLine line) {
+        line.allowOnly("describe-producers", "topic", "partition", "broker-id");
         TopicPartition partition = partition(line);
         DescribeProducersOptions options = new DescribeProducersOptions();
         index(line, "broker-id").ifPresent(options::brokerId);
-        return (clients, out) -> out.print(TransactionShapes.producers(producers(clients.admin(), partition, options)));
+        return (clients, out) ->
+                out.print(TransactionsToolFormatter.producers(producers(clients.admin(), partition, options)));
     }
 
-    private static Translation.Work abort(ToolLine line) {
-        line.only("abort", "topic", "partition", "start-offset", "producer-id", "producer-epoch", "coordinator-epoch");
+    private static TranslatedKafkaCommand.Work abort(KafkaToolCommandLine line) {
+        line.allowOnly(
+                "abort", "topic", "partition", "start-offset", "producer-id", "producer-epoch", "coordinator-epoch");
         TopicPartition partition = partition(line);
         Optional<Long> startOffset = number(line, "start-offset", 0, Long.MAX_VALUE);
         if (startOffset.isPresent()) {
@@ -112,18 +114,19 @@ final class TransactionTool {
                         "INVALID_TXN_STATE", "no open transaction starts at offset " + offset + " of " + partition));
     }
 
-    private static Translation.Work findHanging(ToolLine line) {
-        line.only("find-hanging", "topic", "partition", "broker-id", "max-transaction-timeout");
+    private static TranslatedKafkaCommand.Work findHanging(KafkaToolCommandLine line) {
+        line.allowOnly("find-hanging", "topic", "partition", "broker-id", "max-transaction-timeout");
         if (!line.has("topic") && (line.has("partition") || !line.has("broker-id"))) {
             throw new WrongToolUsageException("kafka-transactions.sh find-hanging needs --topic"
                     + (line.has("partition") ? " with --partition" : " or --broker-id"));
         }
         long minutes =
                 number(line, "max-transaction-timeout", 0, Integer.MAX_VALUE).orElse(HANGING_AFTER_MINUTES);
-        HangingSearch search = new HangingSearch(line.one("topic"), index(line, "partition"), index(line, "broker-id"));
+        HangingTransactionFinder search =
+                new HangingTransactionFinder(line.one("topic"), index(line, "partition"), index(line, "broker-id"));
         return (clients, out) -> {
             long nowMs = System.currentTimeMillis();
-            out.print(TransactionShapes.hanging(
+            out.print(TransactionsToolFormatter.hanging(
                     search.run(clients.admin(), nowMs - TimeUnit.MINUTES.toMillis(minutes)), nowMs));
         };
     }
@@ -132,9 +135,9 @@ final class TransactionTool {
      * Force-terminates a transaction. As in Kafka this fences the producer, which {@code lograft transaction abort}
      * does not.
      */
-    private static Translation.Work terminate(ToolLine line) {
-        line.only("forceTerminateTransaction", "transactional-id");
-        String id = line.needed("transactional-id");
+    private static TranslatedKafkaCommand.Work terminate(KafkaToolCommandLine line) {
+        line.allowOnly("forceTerminateTransaction", "transactional-id");
+        String id = line.required("transactional-id");
         return (clients, out) ->
                 await(clients.admin().forceTerminateTransaction(id).result());
     }
@@ -159,18 +162,18 @@ final class TransactionTool {
         }
     }
 
-    private static TopicPartition partition(ToolLine line) {
+    private static TopicPartition partition(KafkaToolCommandLine line) {
         return new TopicPartition(
-                line.needed("topic"),
+                line.required("topic"),
                 index(line, "partition")
                         .orElseThrow(() -> new WrongToolUsageException(line.tool() + " needs --partition")));
     }
 
-    private static Optional<Integer> index(ToolLine line, String name) {
+    private static Optional<Integer> index(KafkaToolCommandLine line, String name) {
         return number(line, name, 0, Integer.MAX_VALUE).map(Long::intValue);
     }
 
-    static Optional<Long> number(ToolLine line, String name, long min, long max) {
+    static Optional<Long> number(KafkaToolCommandLine line, String name, long min, long max) {
         return line.one(name).map(text -> {
             try {
                 long number = Long.parseLong(text.strip());

@@ -1,8 +1,8 @@
 package io.lograft.cli.kubernetes;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.Patience;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.Deadline;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "The brokers with the lowest ids get the votes. No vote is taken away."
         },
         footer = {"", "Example:", "  lograft kubernetes add-voters shop --voters 5 --account /account"})
-final class AddVotersCommand extends KubernetesVerb {
+final class AddVotersCommand extends KubernetesSubcommand {
     private static final long POLL_MS = 2_000;
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(15);
 
@@ -35,15 +35,15 @@ final class AddVotersCommand extends KubernetesVerb {
     private int wanted;
 
     @Override
-    Result run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
+    CommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
         context.err().println("waiting until all pods of " + name + " are up to date and ready");
         awaitRollout(api, name, POLL_MS, context.err());
         try (Lograft cluster = context.connect()) {
-            VoteTransfer transfer = new VoteTransfer(context, cluster.admin());
-            VotePlan plan = VotePlan.toGrow(transfer.voters(), wanted);
-            transfer.carryOut(plan);
+            QuorumResizer transfer = new QuorumResizer(context, cluster.admin());
+            QuorumResizePlan plan = QuorumResizePlan.toGrow(transfer.voters(), wanted);
+            transfer.execute(plan);
             record AddedVoters(List<Integer> brokerIds) {}
-            return Result.of(
+            return CommandResult.of(
                     new AddedVoters(plan.added()), Amount.past(plan.added().size(), "voter") + " added");
         }
     }
@@ -51,20 +51,20 @@ final class AddVotersCommand extends KubernetesVerb {
     /** A rolling restart may take hours, and the job has only a few attempts, so a failed call does not end the wait. */
     static void awaitRollout(KubernetesApi api, String name, long pollMs, PrintStream err)
             throws IOException, InterruptedException {
-        Patience outage = new Patience(OUTAGE_MAX);
+        Deadline outage = new Deadline(OUTAGE_MAX);
         while (true) {
             try {
                 if (api.isRolledOut(name)) {
                     return;
                 }
-                outage.renew();
+                outage.reset();
             } catch (IOException failed) {
-                if (outage.isOver()) {
+                if (outage.isExpired()) {
                     throw failed;
                 }
                 err.println("trying again: " + failed.getMessage());
             }
-            outage.pause(pollMs);
+            outage.sleep(pollMs);
         }
     }
 }

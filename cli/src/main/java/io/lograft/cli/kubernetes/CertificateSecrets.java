@@ -1,9 +1,9 @@
 package io.lograft.cli.kubernetes;
 
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.security.HolderFiles;
-import io.lograft.cli.security.Issuer;
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
+import io.lograft.cli.security.CertificateIssuer;
+import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.Pem;
 import io.lograft.client.tls.TlsFiles;
@@ -37,14 +37,14 @@ final class CertificateSecrets {
     private static final String CERTIFICATE = ".crt";
     private static final String KEY = ".key";
 
-    private final SecretStore store;
+    private final KubernetesSecretStore store;
     private final String name;
     private final Path scratch;
     private final Instant now;
     private final List<String> written = new ArrayList<>();
 
     /** Keys pass through files in {@code scratch}, which the caller deletes. */
-    CertificateSecrets(SecretStore store, String name, Path scratch, Instant now) {
+    CertificateSecrets(KubernetesSecretStore store, String name, Path scratch, Instant now) {
         this.store = store;
         this.name = name;
         this.scratch = scratch;
@@ -59,13 +59,15 @@ final class CertificateSecrets {
     /** Returns the names of the secrets that it has changed. */
     List<String> update(Map<Integer, List<String>> hostsByBroker, List<String> users) throws IOException {
         Map<String, String> ofBrokers = store.read(name + "-brokers");
-        Issuer issuer = issuer(ofBrokers);
+        CertificateIssuer issuer = issuer(ofBrokers);
         Map<String, String> wanted = texts(TlsFiles.AUTHORITIES);
         for (Map.Entry<Integer, List<String>> broker : hostsByBroker.entrySet()) {
             String own = brokerFiles(broker.getKey());
             if (!isCurrent(ofBrokers, own, issuer, broker.getValue())) {
-                List<String> hosts = SecurityDirectory.withLoopback(broker.getValue());
-                new HolderFiles(scratch, own).hold(issuer.broker(broker.getKey(), hosts, Issuer.newKeys(), validity()));
+                List<String> hosts = CertificateAuthorityDirectory.withLoopback(broker.getValue());
+                new CredentialFiles(scratch, own)
+                        .writeKeyAndCertificate(
+                                issuer.broker(broker.getKey(), hosts, CertificateIssuer.newKeys(), validity()));
                 wanted.putAll(texts(own + CERTIFICATE, own + KEY));
             }
         }
@@ -76,12 +78,12 @@ final class CertificateSecrets {
         return List.copyOf(written);
     }
 
-    private Issuer issuer(Map<String, String> ofBrokers) throws IOException {
+    private CertificateIssuer issuer(Map<String, String> ofBrokers) throws IOException {
         String secret = name + "-ca";
         Map<String, String> stored = store.read(secret);
         if (stored.containsKey(AUTHORITY + CERTIFICATE) && stored.containsKey(AUTHORITY + KEY)) {
             unpack(stored, AUTHORITY);
-            return new SecurityDirectory(scratch).issuer();
+            return new CertificateAuthorityDirectory(scratch).issuer();
         }
         // Running brokers and clients would not trust a new CA, so the cluster would fall apart.
         if (!stored.isEmpty() || !ofBrokers.isEmpty()) {
@@ -90,21 +92,21 @@ final class CertificateSecrets {
                     "secret " + secret + " lacks ca.crt or ca.key. Restore it; or, to start over with a new CA, delete"
                             + " the secrets " + secret + " and " + name + "-brokers");
         }
-        Issuer issuer = Issuer.create();
-        new HolderFiles(scratch, AUTHORITY).hold(issuer.authority());
+        CertificateIssuer issuer = CertificateIssuer.create();
+        new CredentialFiles(scratch, AUTHORITY).writeKeyAndCertificate(issuer.authority());
         writeIfChanged(secret, stored, texts(AUTHORITY + CERTIFICATE, AUTHORITY + KEY));
         return issuer;
     }
 
-    private void updateUser(String user, Issuer issuer) throws IOException {
+    private void updateUser(String user, CertificateIssuer issuer) throws IOException {
         String secret = name + "-user-" + user;
         Map<String, String> stored = store.read(secret);
-        HolderFiles files = new HolderFiles(scratch);
+        CredentialFiles files = new CredentialFiles(scratch);
         if (!isCurrent(stored, TlsFiles.OWN, issuer, List.of())) {
-            files.hold(issuer.user(user, Issuer.newKeys(), validity()));
+            files.writeKeyAndCertificate(issuer.user(user, CertificateIssuer.newKeys(), validity()));
         }
         Map<String, String> wanted = texts(TlsFiles.AUTHORITIES, TlsFiles.OWN + CERTIFICATE, TlsFiles.OWN + KEY);
-        wanted.put(HolderFiles.KAFKA_SETTINGS, files.kafkaSettings());
+        wanted.put(CredentialFiles.KAFKA_SETTINGS, files.kafkaSettings());
         writeIfChanged(secret, stored, wanted);
     }
 
@@ -112,7 +114,7 @@ final class CertificateSecrets {
      * Returns whether the stored certificate is from this CA, covers the hosts and is not due for renewal. It leaves
      * the certificate and key in the scratch directory.
      */
-    private boolean isCurrent(Map<String, String> stored, String own, Issuer issuer, List<String> hosts)
+    private boolean isCurrent(Map<String, String> stored, String own, CertificateIssuer issuer, List<String> hosts)
             throws IOException {
         if (!stored.containsKey(own + CERTIFICATE) || !stored.containsKey(own + KEY)) {
             return false;
@@ -132,8 +134,8 @@ final class CertificateSecrets {
         return hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).toList();
     }
 
-    private static Issuer.Validity validity() {
-        return Issuer.Validity.lasting(SecurityDirectory.LIFE);
+    private static CertificateIssuer.Validity validity() {
+        return CertificateIssuer.Validity.lasting(CertificateAuthorityDirectory.VALIDITY);
     }
 
     private void writeIfChanged(String secret, Map<String, String> stored, Map<String, String> wanted)

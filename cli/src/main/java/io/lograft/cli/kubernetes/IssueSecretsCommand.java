@@ -2,7 +2,7 @@ package io.lograft.cli.kubernetes;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
 import io.lograft.cli.security.CertificateCommands;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "Example:",
             "  lograft kubernetes certificates shop --brokers 0@shop-0 --users admin --account /account"
         })
-final class IssueSecretsCommand extends KubernetesVerb {
+final class IssueSecretsCommand extends KubernetesSubcommand {
     @Parameters(paramLabel = "NAME", description = "The secrets are NAME-ca, NAME-brokers and NAME-user-USER.")
     private String name;
 
@@ -46,14 +46,14 @@ final class IssueSecretsCommand extends KubernetesVerb {
     private List<String> users;
 
     @Override
-    Result run(CliContext context, KubernetesApi api) throws IOException {
+    CommandResult run(CliContext context, KubernetesApi api) throws IOException {
         Map<Integer, List<String>> hosts = hosts();
         Path scratch = Files.createTempDirectory("lograft-certificates");
         try {
             List<String> written = new CertificateSecrets(api, name, scratch, Instant.now())
                     .update(hosts, users == null ? List.of() : users);
             record Issued(List<String> written) {}
-            return Result.of(
+            return CommandResult.of(
                     new Issued(written),
                     written.isEmpty() ? "all certificates are current" : "written: " + String.join(", ", written));
         } finally {

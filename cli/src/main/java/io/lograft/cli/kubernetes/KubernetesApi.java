@@ -34,7 +34,7 @@ import javax.net.ssl.TrustManagerFactory;
  * A minimal client of the Kubernetes API server, for the commands that the Helm chart runs in pods. A client library
  * would add more to the image than all commands together. It does not retry, because Kubernetes reruns a failed step.
  */
-final class KubernetesApi implements SecretStore {
+final class KubernetesApi implements KubernetesSecretStore {
     private static final int TIMEOUT_MS = 30_000;
 
     private final String server;

@@ -1,6 +1,6 @@
 package io.lograft.cli.kubernetes;
 
-import io.lograft.cli.NounCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import picocli.CommandLine.Command;
 
 /** {@code kubernetes …}: the CLI commands that the Helm chart runs in its init containers and jobs. */
@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             IssueSecretsCommand.class,
             PreparePodCommand.class,
-            CheckUpgradeCommand.class,
+            CheckHelmUpgradeCommand.class,
             AddVotersCommand.class
         })
-public final class KubernetesCommand extends NounCommand {}
+public final class KubernetesCommand extends ParentOnlyCommand {}

@@ -2,8 +2,8 @@ package io.lograft.cli.kubernetes;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Patience;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.Deadline;
 import io.lograft.client.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Example:",
             "  lograft kubernetes prepare-pod 0 --settings /settings --out /pod --account /account"
         })
-final class PreparePodCommand extends KubernetesVerb {
+final class PreparePodCommand extends KubernetesSubcommand {
     /** Kubernetes updates mounted files about once a minute. */
     private static final Duration FILE_WAIT_MAX = Duration.ofMinutes(3);
 
@@ -63,7 +63,7 @@ final class PreparePodCommand extends KubernetesVerb {
     private Path out;
 
     @Override
-    Result run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
+    CommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
         Optional<String> rack =
                 node == null ? Optional.empty() : api.nodeLabel(node, rackLabel).filter(value -> !value.isEmpty());
         if (node != null && rack.isEmpty()) {
@@ -77,7 +77,7 @@ final class PreparePodCommand extends KubernetesVerb {
             linkCertificates(context, Files.createDirectories(out.resolve("security")));
         }
         record Prepared(int brokerId, Optional<String> rack) {}
-        return Result.of(
+        return CommandResult.of(
                 new Prepared(id, rack),
                 "prepared broker " + id + rack.map(value -> " in rack " + value).orElse(""));
     }
@@ -104,7 +104,7 @@ final class PreparePodCommand extends KubernetesVerb {
         if (!Files.exists(file)) {
             context.err().println("waiting for " + file);
         }
-        if (!new Patience(FILE_WAIT_MAX).until(() -> Files.exists(file), POLL_MS)) {
+        if (!new Deadline(FILE_WAIT_MAX).until(() -> Files.exists(file), POLL_MS)) {
             throw new CliFailure(
                     "INVALID_CONFIG",
                     "there is no " + file + "; add brokers with \"helm upgrade\", not with \"kubectl scale\", and"

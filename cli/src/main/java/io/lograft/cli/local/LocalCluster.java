@@ -1,11 +1,11 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.app.process.ProcessMark;
+import io.lograft.broker.app.process.ProcessIdentity;
 import io.lograft.broker.app.process.ProcessState;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Patience;
+import io.lograft.cli.Deadline;
 import io.lograft.cli.broker.BrokerLauncher;
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.Credentials;
 import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.Amount;
@@ -40,8 +40,8 @@ public final class LocalCluster {
     private static final String KAFKA_PORT = "kafka.port";
     private static final long POLL_MS = 20;
     private static final long READY_POLL_MS = 50;
-    private static final Duration PROGRESS_LOOK = Duration.ofSeconds(5);
-    private static final int LAST_WORDS = 5;
+    private static final Duration PROGRESS_CHECK_INTERVAL = Duration.ofSeconds(5);
+    private static final int ERROR_LINES = 5;
     private static final int TRACE_LINES = 300;
 
     private static final String CAUSE = "Caused by: ";
@@ -62,9 +62,9 @@ public final class LocalCluster {
      */
     public record BrokerStatus(int brokerId, BrokerState state, long pid, String address, long memoryBytes) {}
 
-    private final LocalLayout layout;
+    private final LocalClusterLayout layout;
 
-    private LocalCluster(LocalLayout layout) {
+    private LocalCluster(LocalClusterLayout layout) {
         this.layout = layout;
     }
 
@@ -88,7 +88,7 @@ public final class LocalCluster {
         Optional<LocalCluster> existing = find(directory);
         if (existing.isPresent()) {
             existing.get().checkIs(brokerCount, port);
-            LocalLayout present = existing.get().layout;
+            LocalClusterLayout present = existing.get().layout;
             return kafkaPort.isEmpty()
                     ? existing.get()
                     : new LocalCluster(layout(
@@ -98,7 +98,7 @@ public final class LocalCluster {
                 directory,
                 brokerCount == 0 ? 3 : brokerCount,
                 port == 0 ? 7400 : port,
-                kafkaPort.orElse(PortLayout.USUAL)));
+                kafkaPort.orElse(LocalClusterPorts.DEFAULT_KAFKA_BASE)));
     }
 
     /** The cluster in a directory; fails where there is none, or one at another port. */
@@ -125,16 +125,17 @@ public final class LocalCluster {
                     directory,
                     Integer.parseInt(properties.getProperty("brokers", "")),
                     Integer.parseInt(properties.getProperty("port", "")),
-                    Integer.parseInt(properties.getProperty(KAFKA_PORT, Integer.toString(PortLayout.USUAL))))));
+                    Integer.parseInt(properties.getProperty(
+                            KAFKA_PORT, Integer.toString(LocalClusterPorts.DEFAULT_KAFKA_BASE))))));
         } catch (NumberFormatException e) {
             throw new CliFailure("STORAGE_ERROR", file + " is damaged: " + e.getMessage());
         }
     }
 
-    private static LocalLayout layout(Path directory, int brokerCount, int port, int kafkaPort) {
+    private static LocalClusterLayout layout(Path directory, int brokerCount, int port, int kafkaPort) {
         try {
-            return new LocalLayout(
-                    directory.toAbsolutePath().normalize(), new PortLayout(port, kafkaPort), brokerCount);
+            return new LocalClusterLayout(
+                    directory.toAbsolutePath().normalize(), new LocalClusterPorts(port, kafkaPort), brokerCount);
         } catch (IllegalArgumentException e) {
             throw new CliFailure("INVALID_CONFIG", e.getMessage());
         }
@@ -176,7 +177,8 @@ public final class LocalCluster {
         List<String> addresses = new ArrayList<>();
         for (int id : layout.brokerIds()) {
             Optional<String> address = layout.kafkaAddress(id);
-            if (address.isPresent() && AddedSettings.read(layout.configFile(id)).contains("kafka://" + address.get())) {
+            if (address.isPresent()
+                    && LocalBrokerConfigEditor.read(layout.configFile(id)).contains("kafka://" + address.get())) {
                 addresses.add(address.get());
             }
         }
@@ -197,7 +199,8 @@ public final class LocalCluster {
         List<String> urls = new ArrayList<>();
         for (int id : layout.brokerIds()) {
             Optional<String> address = addresses.apply(id);
-            if (address.isPresent() && AddedSettings.read(layout.configFile(id)).contains(scheme + address.get())) {
+            if (address.isPresent()
+                    && LocalBrokerConfigEditor.read(layout.configFile(id)).contains(scheme + address.get())) {
                 urls.add((layout.security().exists() ? "https://" : "http://") + address.get());
             }
         }
@@ -235,7 +238,7 @@ public final class LocalCluster {
         List<Integer> running = new ArrayList<>();
         for (int id : layout.brokerIds()) {
             Optional<ProcessHandle> process = process(id);
-            process.ifPresent(Signals::end);
+            process.ifPresent(ProcessTerminator::terminate);
             process.ifPresent(found -> running.add(id));
         }
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -249,14 +252,14 @@ public final class LocalCluster {
     public long kill(int brokerId) throws IOException, InterruptedException {
         ProcessHandle process = process(checked(brokerId))
                 .orElseThrow(() -> new CliFailure("UNAVAILABLE", "broker " + brokerId + " does not run"));
-        Signals.kill(process);
+        ProcessTerminator.kill(process);
         awaitEnd(brokerId, Duration.ofSeconds(10));
         return process.pid();
     }
 
     /** Stops a broker in an orderly way, if it runs, and kills it if it has not stopped in time. */
     public void stop(int brokerId, Duration timeout) throws IOException, InterruptedException {
-        process(checked(brokerId)).ifPresent(Signals::end);
+        process(checked(brokerId)).ifPresent(ProcessTerminator::terminate);
         awaitEnd(brokerId, timeout);
     }
 
@@ -296,12 +299,14 @@ public final class LocalCluster {
         layout.security()
                 .create(
                         layout.brokerIds().stream().collect(Collectors.toMap(id -> id, id -> List.of())),
-                        SecurityDirectory.LIFE);
+                        CertificateAuthorityDirectory.VALIDITY);
     }
 
     /** The administrator's files; empty for an open cluster. */
     Optional<Path> security() {
-        return Optional.of(layout.security()).filter(SecurityDirectory::exists).map(SecurityDirectory::root);
+        return Optional.of(layout.security())
+                .filter(CertificateAuthorityDirectory::exists)
+                .map(CertificateAuthorityDirectory::root);
     }
 
     /** Returns the administrator's credentials. */
@@ -321,15 +326,15 @@ public final class LocalCluster {
 
     private Optional<ProcessHandle> process(int brokerId) throws IOException {
         try {
-            return ProcessMark.parse(Files.readString(layout.processFile(brokerId)))
-                    .flatMap(ProcessMark::find);
+            return ProcessIdentity.parse(Files.readString(layout.processFile(brokerId)))
+                    .flatMap(ProcessIdentity::find);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
     }
 
     private void checkPorts(int brokerId) {
-        PortLayout ports = layout.ports();
+        LocalClusterPorts ports = layout.ports();
         for (int port : new int[] {ports.grpc(brokerId), ports.raft(brokerId), ports.http(brokerId)}) {
             if (ReadyProbe.isTaken(port)) {
                 throw new CliFailure(
@@ -375,8 +380,8 @@ public final class LocalCluster {
         Map<String, String> settings = layout.checked(sets);
         Map<Path, String> texts = new LinkedHashMap<>();
         for (int id : layout.brokerIds()) {
-            String former = AddedSettings.read(layout.configFile(id));
-            if (AddedSettings.has(former, settings)) {
+            String former = LocalBrokerConfigEditor.read(layout.configFile(id));
+            if (LocalBrokerConfigEditor.has(former, settings)) {
                 continue;
             }
             if (process(id).isPresent()) {
@@ -384,7 +389,7 @@ public final class LocalCluster {
                         "INVALID_CONFIG",
                         "broker " + id + " is running without these settings; run \"lograft local stop\" first");
             }
-            texts.put(layout.configFile(id), AddedSettings.with(former, settings));
+            texts.put(layout.configFile(id), LocalBrokerConfigEditor.with(former, settings));
         }
         for (Map.Entry<Path, String> file : texts.entrySet()) {
             Files.createDirectories(file.getKey().getParent());
@@ -396,32 +401,34 @@ public final class LocalCluster {
         checkPorts(brokerId);
         Files.createDirectories(layout.home(brokerId));
         // A default port that is taken does not keep a broker from starting.
-        Set<LocalLayout.Extra> extras = new HashSet<>();
+        Set<LocalClusterLayout.OptionalListener> extras = new HashSet<>();
         if (layout.ports().kafka(brokerId).stream()
-                .anyMatch(port -> layout.ports().kafkaBase() != PortLayout.USUAL || !ReadyProbe.isTaken(port))) {
-            extras.add(LocalLayout.Extra.KAFKA);
+                .anyMatch(port -> layout.ports().kafkaBase() != LocalClusterPorts.DEFAULT_KAFKA_BASE
+                        || !ReadyProbe.isTaken(port))) {
+            extras.add(LocalClusterLayout.OptionalListener.KAFKA);
         }
         if (layout.ports().registry(brokerId, layout.brokerCount()).stream()
                 .anyMatch(port -> !ReadyProbe.isTaken(port))) {
-            extras.add(LocalLayout.Extra.REGISTRY);
+            extras.add(LocalClusterLayout.OptionalListener.REGISTRY);
         }
         if (layout.ports().rest(brokerId, layout.brokerCount()).stream().anyMatch(port -> !ReadyProbe.isTaken(port))) {
-            extras.add(LocalLayout.Extra.REST);
+            extras.add(LocalClusterLayout.OptionalListener.REST);
         }
         Path file = layout.configFile(brokerId);
-        Files.writeString(file, layout.configText(brokerId, extras, AddedSettings.read(file)));
+        Files.writeString(file, layout.configText(brokerId, extras, LocalBrokerConfigEditor.read(file)));
         Process process = BrokerLauncher.start(
                 List.of("-c", layout.configFile(brokerId).toString()),
                 layout.outputFile(brokerId),
                 layout.config(brokerId, extras).keySet());
         Files.writeString(
-                layout.processFile(brokerId), ProcessMark.of(process.toHandle()).text());
+                layout.processFile(brokerId),
+                ProcessIdentity.of(process.toHandle()).text());
     }
 
     private void awaitReady(List<Integer> brokerIds, Duration timeout) throws IOException, InterruptedException {
-        Patience patience = new Patience(timeout);
-        Patience nextLook = new Patience(PROGRESS_LOOK);
-        Map<Integer, StartProgress> starts = new HashMap<>();
+        Deadline deadline = new Deadline(timeout);
+        Deadline nextCheck = new Deadline(PROGRESS_CHECK_INTERVAL);
+        Map<Integer, BrokerStartupProgress> starts = new HashMap<>();
         Queue<Integer> waiting = new ArrayDeque<>(brokerIds);
         while (true) {
             // Each probe takes CPU time from the starting brokers, so only the first that is not ready gets one.
@@ -436,13 +443,13 @@ public final class LocalCluster {
                     throw new CliFailure("UNAVAILABLE", "broker " + id + " exited during startup: " + lastOutput(id));
                 }
             }
-            if (nextLook.isOver()) {
+            if (nextCheck.isExpired()) {
                 if (observe(waiting, starts)) {
-                    patience.renew();
+                    deadline.reset();
                 }
-                nextLook.renew();
+                nextCheck.reset();
             }
-            if (!patience.pause(READY_POLL_MS)) {
+            if (!deadline.sleep(READY_POLL_MS)) {
                 int late = waiting.element();
                 String state = ReadyProbe.state(
                                 ReadyProbe.loopback(layout.ports().http(late)))
@@ -456,14 +463,14 @@ public final class LocalCluster {
     }
 
     /** True if any of the brokers has made progress, for which the others may be waiting. */
-    private boolean observe(Queue<Integer> waiting, Map<Integer, StartProgress> starts) throws IOException {
+    private boolean observe(Queue<Integer> waiting, Map<Integer, BrokerStartupProgress> starts) throws IOException {
         boolean isProgress = false;
         for (int id : waiting) {
             ReadyProbe.Readiness state =
                     ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(id)));
-            Duration cpu = process(id).map(StartProgress::cpuOf).orElse(Duration.ZERO);
-            isProgress |=
-                    starts.computeIfAbsent(id, first -> new StartProgress()).observe(state, cpu);
+            Duration cpu = process(id).map(BrokerStartupProgress::cpuOf).orElse(Duration.ZERO);
+            isProgress |= starts.computeIfAbsent(id, first -> new BrokerStartupProgress())
+                    .observe(state, cpu);
         }
         return isProgress;
     }
@@ -472,9 +479,9 @@ public final class LocalCluster {
     private void awaitEnd(int brokerId, Duration timeout) throws IOException, InterruptedException {
         Optional<ProcessHandle> process = process(brokerId);
         BooleanSupplier hasEnded = () -> process.isEmpty() || ProcessState.of(process.get()) == ProcessState.ENDED;
-        if (!new Patience(timeout).until(hasEnded, POLL_MS)) {
-            Signals.kill(process.orElseThrow());
-            Patience.unlimited().until(hasEnded, POLL_MS);
+        if (!new Deadline(timeout).until(hasEnded, POLL_MS)) {
+            ProcessTerminator.kill(process.orElseThrow());
+            Deadline.unlimited().until(hasEnded, POLL_MS);
         }
         Files.deleteIfExists(layout.processFile(brokerId));
     }
@@ -487,7 +494,7 @@ public final class LocalCluster {
 
     /** Finds why a broker exited in its output: its final error line, or the innermost cause of a stack trace. */
     static String reason(List<String> output) {
-        Optional<String> error = last(LAST_WORDS, output).stream()
+        Optional<String> error = last(ERROR_LINES, output).stream()
                 .filter(line -> line.startsWith("error:"))
                 .findFirst();
         if (error.isPresent()) {

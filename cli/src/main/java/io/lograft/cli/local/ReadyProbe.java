@@ -19,11 +19,11 @@ public final class ReadyProbe {
     /** What a broker reports of its readiness: one line for people, and what it waits for. */
     public record Readiness(String text, Set<StartupWait> waits) {}
 
-    static final Readiness NO_ANSWER = new Readiness("its HTTP port does not answer", Set.of());
+    static final Readiness NO_RESPONSE = new Readiness("its HTTP port does not answer", Set.of());
 
     private static final int TIMEOUT_MS = 1000;
     private static final int STATUS_LINE_BYTES = 12; // "HTTP/1.1 200"
-    private static final int ANSWER_BYTES_MAX = 4096;
+    private static final int RESPONSE_BYTES_MAX = 4096;
 
     private ReadyProbe() {}
 
@@ -62,7 +62,7 @@ public final class ReadyProbe {
     /** Returns whether the broker at this HTTP address reports that it is ready. */
     public static boolean isReady(InetSocketAddress http) {
         try {
-            return ask(http, STATUS_LINE_BYTES).endsWith(" 200");
+            return request(http, STATUS_LINE_BYTES).endsWith(" 200");
         } catch (IOException e) {
             return false;
         }
@@ -71,12 +71,12 @@ public final class ReadyProbe {
     /** Returns the broker's readiness message, or the reason why there is none. */
     public static Readiness state(InetSocketAddress http) {
         try {
-            String answer = ask(http, ANSWER_BYTES_MAX);
+            String answer = request(http, RESPONSE_BYTES_MAX);
             int body = Math.max(0, answer.indexOf("\r\n\r\n"));
             String text = answer.substring(body).strip().lines().findFirst().orElse("its HTTP port gives no reason");
             return new Readiness(text, waitsIn(answer.substring(0, body)));
         } catch (IOException e) {
-            return NO_ANSWER;
+            return NO_RESPONSE;
         }
     }
 
@@ -89,7 +89,7 @@ public final class ReadyProbe {
                 .orElse(Set.of());
     }
 
-    private static String ask(InetSocketAddress http, int bytesMax) throws IOException {
+    private static String request(InetSocketAddress http, int bytesMax) throws IOException {
         try (Socket socket = connect(http)) {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.getOutputStream()

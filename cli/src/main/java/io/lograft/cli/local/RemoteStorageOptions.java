@@ -1,6 +1,6 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.broker.remote.store.S3SettingNames;
 import io.lograft.cli.CliFailure;
 import io.lograft.metadata.setting.RemoteSettingTable;
@@ -40,13 +40,14 @@ final class RemoteStorageOptions {
 
     /** Returns the validated broker settings, with absolute paths. Empty if no option was given. */
     Map<String, String> settings() {
-        S3Access access = new S3Access(
+        S3ConnectionSettings access = new S3ConnectionSettings(
                 Optional.ofNullable(endpoint),
                 Optional.ofNullable(region),
                 Optional.ofNullable(credentials)
                         .map(source ->
                                 source.startsWith(FILE) ? FILE + absolute(source.substring(FILE.length())) : source));
-        if (!access.equals(S3Access.NONE) && (place == null || !place.startsWith(S3Access.SCHEME))) {
+        if (!access.equals(S3ConnectionSettings.NONE)
+                && (place == null || !place.startsWith(S3ConnectionSettings.SCHEME))) {
             throw new CliFailure(
                     "INVALID_CONFIG", "an endpoint, a region or credentials need --remote-storage s3://BUCKET/PREFIX");
         }

@@ -1,7 +1,7 @@
 package io.lograft.cli.log;
 
-import io.lograft.broker.dump.DumpOptions;
 import io.lograft.broker.dump.LogDump;
+import io.lograft.broker.dump.LogDumpOptions;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.cli.CliContext;
@@ -61,13 +61,13 @@ final class LogDumpCommand implements Callable<Integer> {
             }
             return 0;
         } catch (IOException e) {
-            throw new CliFailure("STORAGE_ERROR", DiskFault.inWords(e));
+            throw new CliFailure("STORAGE_ERROR", DiskFault.describe(e));
         }
     }
 
-    private DumpOptions options(CliContext context) {
+    private LogDumpOptions options(CliContext context) {
         try {
-            return new DumpOptions(
+            return new LogDumpOptions(
                     ReadOnlyFiles.absolute(path.toString()),
                     isVerifying,
                     from == null ? 0 : from,

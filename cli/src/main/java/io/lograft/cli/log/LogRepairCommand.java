@@ -5,7 +5,7 @@ import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ final class LogRepairCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Result run() {
+    private CommandResult run() {
         try {
             Path given = path.toRealPath();
             Path root = Files.exists(given.resolve(IDENTITY))
@@ -60,7 +60,7 @@ final class LogRepairCommand implements Callable<Integer> {
                 List<TopicPartition> names = Stream.of(
                                 found.topics().keySet(),
                                 found.damaged(),
-                                found.shut().keySet())
+                                found.unreadable().keySet())
                         .flatMap(Collection::stream)
                         .filter(name -> given.equals(root) || given.endsWith(name.toString()))
                         .toList();
@@ -72,7 +72,7 @@ final class LogRepairCommand implements Callable<Integer> {
         } catch (LogDirectory.InUseException running) {
             throw new CliFailure("STORAGE_ERROR", running.getMessage() + "; stop the broker first");
         } catch (IOException failed) {
-            throw new CliFailure("STORAGE_ERROR", DiskFault.inWords(failed));
+            throw new CliFailure("STORAGE_ERROR", DiskFault.describe(failed));
         }
     }
 
@@ -91,7 +91,7 @@ final class LogRepairCommand implements Callable<Integer> {
         }
     }
 
-    private static Result repair(LogDirectory directory, List<TopicPartition> names) {
+    private static CommandResult repair(LogDirectory directory, List<TopicPartition> names) {
         List<RepairedLog> repaired = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         for (TopicPartition name : names) {
@@ -101,12 +101,12 @@ final class LogRepairCommand implements Callable<Integer> {
                         .ifPresent(done -> repaired.add(new RepairedLog(
                                 name.topic(), name.partition(), done.damage(), done.logEndOffset(), done.keptIn())));
             } catch (IOException failed) {
-                failures.add(name + " cannot be repaired: " + DiskFault.inWords(failed));
+                failures.add(name + " cannot be repaired: " + DiskFault.describe(failed));
             }
         }
         List<String> lines =
                 repaired.stream().flatMap(log -> describe(log).lines()).toList();
-        return Result.of(repaired, out -> {
+        return CommandResult.of(repaired, out -> {
                     lines.forEach(out::println);
                     if (lines.isEmpty() && failures.isEmpty()) {
                         out.println(

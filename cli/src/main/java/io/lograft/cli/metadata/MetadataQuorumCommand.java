@@ -1,10 +1,10 @@
 package io.lograft.cli.metadata;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.TopicListing;
@@ -23,19 +23,19 @@ import picocli.CommandLine.Command;
             VoterCommands.RemoveVoter.class,
             VoterCommands.ReplaceVoter.class,
             MetadataQuorumCommand.Upgrade.class,
-            BackupCommands.Save.class,
-            BackupCommands.Restore.class,
-            BackupCommands.Recover.class,
-            BackupCommands.Resume.class
+            MetadataBackupCommands.Save.class,
+            MetadataBackupCommands.Restore.class,
+            MetadataBackupCommands.Recover.class,
+            MetadataBackupCommands.Resume.class
         })
-public final class MetadataQuorumCommand extends NounCommand {
+public final class MetadataQuorumCommand extends ParentOnlyCommand {
 
     /** {@code metadata status}. */
     @Command(
             name = "status",
             description = "Show leader, term, indexes, and each voter's progress.",
             footer = {"", "Example:", "  lograft metadata status"})
-    static final class Status extends ClusterVerb {
+    static final class Status extends ConnectedCommand {
         private record Quorum(
                 int leaderId, long term, long commitIndex, long appliedIndex, long snapshotIndex, List<Voter> voters) {}
 
@@ -50,9 +50,9 @@ public final class MetadataQuorumCommand extends NounCommand {
                 boolean hasNewDirectory) {}
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             QuorumDescription quorum = cluster.admin().describeQuorum();
-            return Result.of(
+            return CommandResult.of(
                     new Quorum(
                             quorum.leaderId(),
                             quorum.term(),
@@ -65,8 +65,8 @@ public final class MetadataQuorumCommand extends NounCommand {
                                 + quorum.term() + ", committed " + quorum.commitIndex() + ", applied "
                                 + quorum.appliedIndex()
                                 + ", snapshot " + quorum.snapshotIndex());
-                        Table table =
-                                new Table("VOTER", "ADDRESS", "ROLE", "MATCH", "LAG", "HEARD-MS", "STATE", "DIRECTORY");
+                        TextTable table = new TextTable(
+                                "VOTER", "ADDRESS", "ROLE", "MATCH", "LAG", "HEARD-MS", "STATE", "DIRECTORY");
                         for (QuorumDescription.Voter voter : quorum.voters()) {
                             table.row(
                                     voter.brokerId(),
@@ -117,12 +117,12 @@ public final class MetadataQuorumCommand extends NounCommand {
                 "You cannot downgrade brokers afterwards."
             },
             footer = {"", "Example:", "  lograft metadata upgrade"})
-    static final class Upgrade extends ClusterVerb {
+    static final class Upgrade extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             int version = cluster.admin().operations().upgradeMetadata();
             record Upgraded(int metadataVersion) {}
-            return Result.of(new Upgraded(version), "the metadata version is " + version)
+            return CommandResult.of(new Upgraded(version), "the metadata version is " + version)
                     .then(() -> warnOfTakenNames(context, cluster));
         }
 

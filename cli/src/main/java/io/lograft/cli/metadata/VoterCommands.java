@@ -2,9 +2,9 @@ package io.lograft.cli.metadata;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Patience;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.Deadline;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
@@ -29,7 +29,7 @@ final class VoterCommands {
     private VoterCommands() {}
 
     /** The superclass of the commands that change one voter, with their shared options and retries. */
-    abstract static class Change extends ClusterVerb {
+    abstract static class Change extends ConnectedCommand {
         private static final long NOTE_MS = 2_000;
         private static final long PAUSE_MS = 250;
         private static final Duration CONTROLLER_WAIT = Duration.ofSeconds(30);
@@ -57,25 +57,25 @@ final class VoterCommands {
                 throws InterruptedException {
             String what = doing + " voter " + id;
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
-            Patience patience = new Patience(timeout);
+            Deadline deadline = new Deadline(timeout);
             awaitController(admin, timeout.compareTo(CONTROLLER_WAIT) < 0 ? timeout : CONTROLLER_WAIT);
-            AtomicReference<String> told = new AtomicReference<>("");
-            return patience.retrying(
-                    () -> await(context, what, change.apply(id, patience.left()), patience), refused -> {
-                        boolean mayPass = refused.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS
+            AtomicReference<String> lastReason = new AtomicReference<>("");
+            return deadline.retrying(
+                    () -> await(context, what, change.apply(id, deadline.remaining()), deadline), refused -> {
+                        boolean isRetriable = refused.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS
                                 || refused.code() == ErrorCode.CONTROLLER_UNAVAILABLE;
-                        if (mayPass
-                                && !patience.isOver()
-                                && !told.getAndSet(refused.reason()).equals(refused.reason())) {
+                        if (isRetriable
+                                && !deadline.isExpired()
+                                && !lastReason.getAndSet(refused.reason()).equals(refused.reason())) {
                             context.err().println(what + ": waiting, as " + refused.reason());
                         }
-                        return mayPass;
+                        return isRetriable;
                     });
         }
 
         /** Waits for a controller, with a shorter timeout so that a quorum without a majority fails early. */
         private static void awaitController(Admin admin, Duration atMost) throws InterruptedException {
-            if (!new Patience(atMost).until(() -> admin.describeCluster().controllerId() >= 0, PAUSE_MS)) {
+            if (!new Deadline(atMost).until(() -> admin.describeCluster().controllerId() >= 0, PAUSE_MS)) {
                 throw new CliFailure(
                         "CONTROLLER_UNAVAILABLE",
                         "there has been no controller for " + atMost.toSeconds() + " s, and nothing was changed; a"
@@ -84,13 +84,13 @@ final class VoterCommands {
         }
 
         /** Waits for the change, and prints the elapsed time every few seconds. */
-        private static <T> T await(CliContext context, String what, CompletableFuture<T> change, Patience patience)
+        private static <T> T await(CliContext context, String what, CompletableFuture<T> change, Deadline deadline)
                 throws InterruptedException {
             while (true) {
                 try {
                     return change.get(NOTE_MS, TimeUnit.MILLISECONDS);
-                } catch (TimeoutException goesOn) {
-                    context.err().println(what + ": " + patience.waited().toSeconds() + " s so far");
+                } catch (TimeoutException stillRunning) {
+                    context.err().println(what + ": " + deadline.elapsed().toSeconds() + " s so far");
                 } catch (ExecutionException failed) {
                     throw FutureErrors.unchecked(failed);
                 }
@@ -98,9 +98,9 @@ final class VoterCommands {
         }
 
         /** Tells the new state of the broker, and what the operator has to do next. */
-        final Result changed(QuorumDescription.Change change, String state) {
+        final CommandResult changed(QuorumDescription.Change change, String state) {
             int count = change.voters().size();
-            return Result.of(change, out -> {
+            return CommandResult.of(change, out -> {
                 out.println("broker " + id + " is " + state);
                 out.println(
                         count % 2 == 0
@@ -117,7 +117,7 @@ final class VoterCommands {
             name = "transfer-leader",
             description = "Make another voter the controller, without an election pause.",
             footer = {"", "Example:", "  lograft metadata transfer-leader 2"})
-    static final class TransferLeader extends ClusterVerb {
+    static final class TransferLeader extends ConnectedCommand {
         @Parameters(
                 index = "0",
                 arity = "0..1",
@@ -137,12 +137,12 @@ final class VoterCommands {
         private CommandSpec spec;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
             QuorumDescription.Change change = id == null
                     ? cluster.admin().transferMetadataLeadership(timeout)
                     : cluster.admin().transferMetadataLeadership(id, timeout);
-            return Result.of(change, "the controller is broker " + change.leaderId());
+            return CommandResult.of(change, "the controller is broker " + change.leaderId());
         }
     }
 
@@ -153,7 +153,7 @@ final class VoterCommands {
             footer = {"", "Example:", "  lograft metadata add-voter 4"})
     static final class AddVoter extends Change {
         @Override
-        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
             return changed(carryOut(context, admin, "adding", admin::addVoterAsync), "a voter");
         }
@@ -166,7 +166,7 @@ final class VoterCommands {
             footer = {"", "Example:", "  lograft metadata remove-voter 1"})
     static final class RemoveVoter extends Change {
         @Override
-        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
             return changed(carryOut(context, admin, "removing", admin::removeVoterAsync), "no longer a voter");
         }
@@ -182,11 +182,11 @@ final class VoterCommands {
             footer = {"", "Example:", "  lograft metadata replace-voter 2"})
     static final class ReplaceVoter extends Change {
         @Override
-        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
             boolean isReplaced = carryOut(context, admin, "replacing", admin::replaceVoterAsync);
             record Replacement(int brokerId, boolean replaced) {}
-            return Result.of(
+            return CommandResult.of(
                     new Replacement(id, isReplaced),
                     "voter " + id + (isReplaced ? " was replaced, and votes again" : " works; nothing was changed"));
         }

@@ -1,10 +1,10 @@
 package io.lograft.cli.mirror;
 
-import io.lograft.cli.ByteRate;
+import io.lograft.cli.ByteRateConverter;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorAdmin;
 import io.lograft.client.MirrorPlan;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
                     + " or several with commas between."
         },
         footer = {"", "Example:", "  lograft mirror create old --from kafka-1:9092 --topic orders"})
-final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
+final class CreateMirrorCommand extends MirrorCommand.MirrorSubcommand {
     @Option(
             names = "--from",
             required = true,
@@ -67,7 +67,7 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
 
     @Option(
             names = "--throttle",
-            converter = ByteRate.class,
+            converter = ByteRateConverter.class,
             paramLabel = "BYTES",
             description = "The bytes per second that each broker fetches at most, such as 10MB. Default: no limit.")
     private long throttle;
@@ -104,7 +104,7 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
     private boolean isDryRun;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws IOException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
         MirrorAdmin mirrors = cluster.admin().mirrors();
         NewMirror mirror = mirror();
         List<String> notes = new ArrayList<>();
@@ -113,19 +113,19 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
             made = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
         } else {
             made = mirrors.plan(mirror);
-            WayBack wayBack =
-                    new WayBack(cluster, made, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
+            ReverseMirrorPreparer preparer = new ReverseMirrorPreparer(
+                    cluster, made, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
             if (isDryRun) {
-                notes.addAll(wayBack.preview());
+                notes.addAll(preparer.preview());
             } else {
-                wayBack.prepare();
+                preparer.prepare();
                 made = mirrors.create(mirror);
-                notes.addAll(wayBack.finish());
+                notes.addAll(preparer.finish());
             }
         }
         notes.addAll(made.notes());
         MirrorPlan plan = new MirrorPlan(made.topics(), made.groups(), made.aclCount(), notes);
-        return Result.of(plan, out -> print(out, plan));
+        return CommandResult.of(plan, out -> print(out, plan));
     }
 
     private NewMirror mirror() {
@@ -163,8 +163,8 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
         }
     }
 
-    private void print(ResultStream out, MirrorPlan plan) {
-        Table table = new Table("TOPIC", "PARTITIONS", "ACTION", "NOTE");
+    private void print(CommandOutputStream out, MirrorPlan plan) {
+        TextTable table = new TextTable("TOPIC", "PARTITIONS", "ACTION", "NOTE");
         plan.topics().forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.action(), topic.note()));
         out.print(table);
         long count = plan.topics().stream()
@@ -173,6 +173,6 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
         out.println((isDryRun ? "would create" : "created") + " mirror " + name + " with " + Amount.of(count, "topic")
                 + (copiesAcls || copiesUsers ? ", " + Amount.of(plan.aclCount(), "ACL") : "") + " and "
                 + Amount.of(plan.groups().size(), "group"));
-        MirrorTables.printNotes(out, plan.notes());
+        MirrorTableFormatter.printNotes(out, plan.notes());
     }
 }

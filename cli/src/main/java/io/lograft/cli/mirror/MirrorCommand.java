@@ -2,14 +2,14 @@ package io.lograft.cli.mirror;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.MirrorJson;
-import io.lograft.broker.text.TerminalText;
-import io.lograft.cli.ByteRate;
+import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.ByteRateConverter;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.MirrorAdmin;
@@ -43,18 +43,18 @@ import picocli.CommandLine.Parameters;
             MirrorCommand.FailOverMirror.class,
             MirrorCommand.DeleteMirror.class
         })
-public final class MirrorCommand extends NounCommand {
+public final class MirrorCommand extends ParentOnlyCommand {
 
     /** The superclass of the commands that take a mirror's name. */
-    abstract static class MirrorVerb extends ClusterVerb {
+    abstract static class MirrorSubcommand extends ConnectedCommand {
         @Parameters(paramLabel = "NAME", description = "The name of the mirror.")
         String name;
 
         /** Its one field is named by what was done, such as "paused". */
         private record Done(@Json.Flat Map<String, String> mirror) {}
 
-        Result done(String what) {
-            return Result.of(new Done(Map.of(what, name)), what + " mirror " + name);
+        CommandResult done(String what) {
+            return CommandResult.of(new Done(Map.of(what, name)), what + " mirror " + name);
         }
     }
 
@@ -63,11 +63,11 @@ public final class MirrorCommand extends NounCommand {
             name = "list",
             description = "List the mirrors with their lag.",
             footer = {"", "Example:", "  lograft mirror list"})
-    static final class ListMirrors extends ClusterVerb {
+    static final class ListMirrors extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             List<MirrorDescription> all = cluster.admin().mirrors().list();
-            Table table = new Table(
+            TextTable table = new TextTable(
                     "MIRROR", "SOURCE", "STATE", "TOPICS", "GROUPS", "LAG", "LAG-SECONDS", "FAILED-PARTITIONS");
             all.forEach(mirror -> table.row(
                     mirror.name(),
@@ -75,10 +75,10 @@ public final class MirrorCommand extends NounCommand {
                     mirror.state(),
                     MirrorJson.topicCount(mirror),
                     mirror.groupCount(),
-                    MirrorTables.number(mirror.lagRecords()),
-                    MirrorTables.seconds(mirror.lag()),
+                    MirrorTableFormatter.number(mirror.lagRecords()),
+                    MirrorTableFormatter.seconds(mirror.lag()),
                     MirrorJson.failedCount(mirror)));
-            return Result.of(all.stream().map(MirrorJson::summary).toList(), table);
+            return CommandResult.of(all.stream().map(MirrorJson::summary).toList(), table);
         }
     }
 
@@ -87,11 +87,11 @@ public final class MirrorCommand extends NounCommand {
             name = "describe",
             description = "Show how far each partition of a mirror is behind, in records and seconds.",
             footer = {"", "Example:", "  lograft mirror describe old"})
-    static final class DescribeMirror extends MirrorVerb {
+    static final class DescribeMirror extends MirrorSubcommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             MirrorDescription mirror = cluster.admin().mirrors().describe(name);
-            return Result.of(MirrorJson.of(mirror), out -> {
+            return CommandResult.of(MirrorJson.of(mirror), out -> {
                 out.println("mirror " + name + " from " + mirror.options().source() + ": " + mirror.state());
                 if (!mirror.options().schemaRegistry().isEmpty()) {
                     out.println("schemas come from " + mirror.options().schemaRegistry());
@@ -106,8 +106,8 @@ public final class MirrorCommand extends NounCommand {
                 mirror.offsetsAge()
                         .ifPresent(age -> out.println("the offsets of " + Amount.of(mirror.groupCount(), "group")
                                 + " were copied " + Amount.ofSeconds(age.toSeconds()) + " ago"));
-                out.print(MirrorTables.partitions(mirror.partitions()));
-                MirrorTables.printNotes(out, mirror.notes());
+                out.print(MirrorTableFormatter.partitions(mirror.partitions()));
+                MirrorTableFormatter.printNotes(out, mirror.notes());
             });
         }
     }
@@ -120,12 +120,12 @@ public final class MirrorCommand extends NounCommand {
                 "The exit status is 1 if there is a difference. It reads both sides in full, without the throttle."
             },
             footer = {"", "Example:", "  lograft mirror verify old"})
-    static final class VerifyMirror extends MirrorVerb {
+    static final class VerifyMirror extends MirrorSubcommand {
         @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic; may be repeated.")
         private List<String> topics = List.of();
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             MirrorAdmin mirrors = cluster.admin().mirrors();
             List<TopicPartition> partitions = mirrors.describe(name).partitions().stream()
                     .map(MirrorDescription.Partition::partition)
@@ -140,7 +140,7 @@ public final class MirrorCommand extends NounCommand {
             List<MirrorAdmin.Comparison> all = partitions.stream()
                     .map(partition -> mirrors.verify(name, partition))
                     .toList();
-            Table table = new Table("TOPIC", "PARTITION", "EQUAL", "ON-ONE-SIDE", "RESULT");
+            TextTable table = new TextTable("TOPIC", "PARTITION", "EQUAL", "ON-ONE-SIDE", "RESULT");
             all.forEach(one -> table.row(
                     one.partition().topic(),
                     one.partition().partition(),
@@ -151,11 +151,13 @@ public final class MirrorCommand extends NounCommand {
                     .filter(one -> one.difference().isPresent())
                     .map(MirrorAdmin.Comparison::partition)
                     .toList();
-            return Result.of(all.stream().map(MirrorJson::of).toList(), table).then(() -> {
-                if (!differing.isEmpty()) {
-                    throw new CliFailure("DIFFERENT", "the source has other records in " + Amount.some(differing));
-                }
-            });
+            return CommandResult.of(all.stream().map(MirrorJson::of).toList(), table)
+                    .then(() -> {
+                        if (!differing.isEmpty()) {
+                            throw new CliFailure(
+                                    "DIFFERENT", "the source has other records in " + Amount.some(differing));
+                        }
+                    });
         }
     }
 
@@ -164,10 +166,10 @@ public final class MirrorCommand extends NounCommand {
             name = "alter",
             description = "Change the throttle of a mirror, or which ACLs and users it copies.",
             footer = {"", "Example:", "  lograft mirror alter old --throttle 50MB"})
-    static final class ChangeMirror extends MirrorVerb {
+    static final class ChangeMirror extends MirrorSubcommand {
         @Option(
                 names = "--throttle",
-                converter = ByteRate.class,
+                converter = ByteRateConverter.class,
                 paramLabel = "BYTES",
                 description = "The bytes per second that each broker fetches at most. 0 removes the limit.")
         private Long throttle;
@@ -179,7 +181,7 @@ public final class MirrorCommand extends NounCommand {
         private MirrorAdmin.AccessScope access;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             if (throttle == null && access == null) {
                 throw wrongUsage("name a change with --throttle or --access");
             }
@@ -198,9 +200,9 @@ public final class MirrorCommand extends NounCommand {
             name = "pause",
             description = "Stop copying. The topics stay read-only.",
             footer = {"", "Example:", "  lograft mirror pause old"})
-    static final class PauseMirror extends MirrorVerb {
+    static final class PauseMirror extends MirrorSubcommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().mirrors().pause(name);
             return done("paused");
         }
@@ -211,16 +213,16 @@ public final class MirrorCommand extends NounCommand {
             name = "resume",
             description = "Continue copying, and check failed partitions again.",
             footer = {"", "Example:", "  lograft mirror resume old"})
-    static final class ResumeMirror extends MirrorVerb {
+    static final class ResumeMirror extends MirrorSubcommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().mirrors().resume(name);
             return done("resumed");
         }
     }
 
     /** The superclass of the commands that make mirrored topics writable. */
-    abstract static class EndingVerb extends MirrorVerb {
+    abstract static class ChangeOverCommand extends MirrorSubcommand {
         @Option(
                 names = "--topic",
                 paramLabel = "NAME",
@@ -237,18 +239,18 @@ public final class MirrorCommand extends NounCommand {
             return Duration.ofSeconds(seconds);
         }
 
-        static Result result(CliContext context, MirrorAdmin.Ending answer) {
+        static CommandResult result(CliContext context, MirrorAdmin.Ending answer) {
             List<MirrorAdmin.GroupToRewind> groups = answer.groupsAtRisk().stream()
                     .map(group -> new MirrorAdmin.GroupToRewind(
                             group.group(), group.topics(), context.againstThisCluster(group.command())))
                     .toList();
             MirrorAdmin.Ending ending = new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups);
-            return Result.of(MirrorJson.of(ending), out -> {
-                out.print(MirrorTables.partitions(ending.partitions()));
-                MirrorTables.printNotes(out, ending.notes());
+            return CommandResult.of(MirrorJson.of(ending), out -> {
+                out.print(MirrorTableFormatter.partitions(ending.partitions()));
+                MirrorTableFormatter.printNotes(out, ending.notes());
                 if (!groups.isEmpty()) {
                     out.println("These groups could skip records. Rewind them before their consumers start:");
-                    groups.forEach(group -> out.println("  " + TerminalText.escapeLine(group.command())));
+                    groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
                 }
             });
         }
@@ -262,9 +264,9 @@ public final class MirrorCommand extends NounCommand {
                 "It waits until the source stands still and everything is copied. A source that is a Lograft is made read-only."
             },
             footer = {"", "Example:", "  lograft mirror promote old"})
-    static final class PromoteMirror extends EndingVerb {
+    static final class PromoteMirror extends ChangeOverCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             return result(context, cluster.admin().mirrors().promote(name, topics, timeout()));
         }
     }
@@ -277,9 +279,9 @@ public final class MirrorCommand extends NounCommand {
                 "Records that were not copied yet are missing. It prints the lag that was last known, and the groups to rewind."
             },
             footer = {"", "Example:", "  lograft mirror failover old"})
-    static final class FailOverMirror extends EndingVerb {
+    static final class FailOverMirror extends ChangeOverCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             return result(context, cluster.admin().mirrors().failOver(name, topics, timeout()));
         }
     }
@@ -289,9 +291,9 @@ public final class MirrorCommand extends NounCommand {
             name = "delete",
             description = "Delete a mirror that has no read-only topics. It deletes no topic.",
             footer = {"", "Example:", "  lograft mirror delete old"})
-    static final class DeleteMirror extends MirrorVerb {
+    static final class DeleteMirror extends MirrorSubcommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().mirrors().delete(name);
             return done("deleted");
         }

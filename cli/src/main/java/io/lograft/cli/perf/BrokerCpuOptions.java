@@ -28,11 +28,11 @@ final class BrokerCpuOptions {
             description = "HTTP ports of the brokers, for their CPU time. Default: each gRPC port + 2.")
     private List<String> httpAddresses = List.of();
 
-    BrokerCpu open(Admin admin) {
+    BrokerCpuSampler open(Admin admin) {
         if (!pids.isEmpty()) {
-            return BrokerCpu.ofProcesses(pids);
+            return BrokerCpuSampler.ofProcesses(pids);
         }
-        return BrokerCpu.ofMetrics(httpAddresses.isEmpty() ? usualAddresses(admin) : httpAddresses);
+        return BrokerCpuSampler.ofMetrics(httpAddresses.isEmpty() ? usualAddresses(admin) : httpAddresses);
     }
 
     private static List<String> usualAddresses(Admin admin) {

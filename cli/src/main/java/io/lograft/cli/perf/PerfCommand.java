@@ -1,6 +1,6 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.failover.FailoverCommand;
+import io.lograft.cli.failover.PerfFailoverCommand;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
             PerfConsumeCommand.class,
             PerfLatencyCommand.class,
             PerfJoinCommand.class,
-            FailoverCommand.class
+            PerfFailoverCommand.class
         })
 public final class PerfCommand implements Callable<Integer> {
     @Spec

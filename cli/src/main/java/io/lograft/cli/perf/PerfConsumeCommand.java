@@ -2,9 +2,9 @@ package io.lograft.cli.perf;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Progress;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ProgressPrinter;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
@@ -70,68 +70,74 @@ final class PerfConsumeCommand implements Callable<Integer> {
         }
         try (Lograft cluster = context.connectWithSdkTimeouts();
                 Consumer consumer = cluster.consumer(options.build())) {
-            TopicGuarantees settings = TopicGuarantees.of(cluster.admin().describeTopic(topic));
-            ConsumeRun run = new ConsumeRun(consumer, topic, records, isVerifying);
-            Figures figures = measure(run, cpuOptions.open(cluster.admin()), context);
-            print(context, settings, run, figures);
+            TopicDurabilitySettings settings =
+                    TopicDurabilitySettings.of(cluster.admin().describeTopic(topic));
+            PerfConsumeRun run = new PerfConsumeRun(consumer, topic, records, isVerifying);
+            PerfThroughputStats stats = measure(run, cpuOptions.open(cluster.admin()), context);
+            print(context, settings, run, stats);
             check(run);
             return 0;
         }
     }
 
-    private Figures measure(ConsumeRun run, BrokerCpu brokerCpu, CliContext context) {
+    private PerfThroughputStats measure(PerfConsumeRun run, BrokerCpuSampler brokerCpu, CliContext context) {
         OptionalDouble brokersBefore = brokerCpu.seconds();
-        double clientBefore = BrokerCpu.ofThisProcess();
+        double clientBefore = BrokerCpuSampler.ofThisProcess();
         double seconds;
-        try (Progress progress = Progress.ofRecords("perf consume", run.expected(), context.err())) {
+        try (ProgressPrinter progress = ProgressPrinter.ofRecords("perf consume", run.expected(), context.err())) {
             seconds = run.run(topic, Duration.ofSeconds(idleSeconds), progress);
         }
-        double clientCpu = BrokerCpu.ofThisProcess() - clientBefore;
-        return new Figures(
+        double clientCpu = BrokerCpuSampler.ofThisProcess() - clientBefore;
+        return new PerfThroughputStats(
                 run.records(),
                 run.bytes(),
                 seconds,
                 clientCpu,
-                BrokerCpu.difference(brokersBefore, brokerCpu.seconds()));
+                BrokerCpuSampler.difference(brokersBefore, brokerCpu.seconds()));
     }
 
-    private void print(CliContext context, TopicGuarantees settings, ConsumeRun run, Figures figures) {
-        PayloadAudit payloads = run.payloads();
+    private void print(
+            CliContext context, TopicDurabilitySettings settings, PerfConsumeRun run, PerfThroughputStats stats) {
+        PerfPayloadVerifier payloads = run.payloads();
         PerfJson.Consumed document = new PerfJson.Consumed(
                 "consume",
                 topic,
-                figures.json(),
+                stats.json(),
                 run.expected(),
-                Figures.rounded(run.firstRecordSeconds()),
-                run.offsets().leftOut(),
+                PerfThroughputStats.rounded(run.firstRecordSeconds()),
+                run.offsets().skipped(),
                 run.offsets().repeated(),
                 Optional.ofNullable(payloads).map(PerfConsumeCommand::json),
                 run.isClean() && run.isComplete(),
                 settings);
-        context.print(Result.of(document, out -> {
+        context.print(CommandResult.of(document, out -> {
             out.println("Topic " + topic + ": " + settings.text());
-            Table table = new Table("FIGURE", "VALUE");
-            figures.addTo(table);
-            table.row("seconds to the first records", Figures.decimal(run.firstRecordSeconds()));
-            table.row("records expected", Figures.grouped(run.expected()));
-            table.row("offsets left out", Figures.grouped(run.offsets().leftOut()));
-            table.row("offsets repeated", Figures.grouped(run.offsets().repeated()));
+            TextTable table = new TextTable("FIGURE", "VALUE");
+            stats.addTo(table);
+            table.row("seconds to the first records", PerfThroughputStats.decimal(run.firstRecordSeconds()));
+            table.row("records expected", PerfThroughputStats.grouped(run.expected()));
+            table.row(
+                    "offsets left out",
+                    PerfThroughputStats.grouped(run.offsets().skipped()));
+            table.row(
+                    "offsets repeated",
+                    PerfThroughputStats.grouped(run.offsets().repeated()));
             if (payloads != null) {
-                table.row("values corrupt", Figures.grouped(payloads.corrupt()));
-                table.row("values twice", Figures.grouped(payloads.duplicates()));
-                table.row("values out of order", Figures.grouped(payloads.outOfOrder()));
-                table.row("values missing", Figures.grouped(payloads.missing()));
+                table.row("values corrupt", PerfThroughputStats.grouped(payloads.corrupt()));
+                table.row("values twice", PerfThroughputStats.grouped(payloads.duplicates()));
+                table.row("values out of order", PerfThroughputStats.grouped(payloads.outOfOrder()));
+                table.row("values missing", PerfThroughputStats.grouped(payloads.missing()));
             }
             out.print(table);
         }));
     }
 
-    private static PerfJson.Content json(PayloadAudit audit) {
+    private static PerfJson.Content json(PerfPayloadVerifier audit) {
         return new PerfJson.Content(
                 audit.corrupt(), audit.duplicates(), audit.outOfOrder(), audit.missing(), audit.runCount());
     }
 
-    private void check(ConsumeRun run) {
+    private void check(PerfConsumeRun run) {
         if (!run.isComplete()) {
             throw new CliFailure(
                     "REQUEST_TIMED_OUT",

@@ -2,8 +2,8 @@ package io.lograft.cli.perf;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
@@ -91,20 +91,20 @@ final class PerfJoinCommand implements Callable<Integer> {
         double[] sorted = timesMs.clone();
         Arrays.sort(sorted);
         double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-        Table table = new Table("FIGURE", "MS");
-        table.row("first run", Figures.decimal(first));
-        table.row("median of " + runs, Figures.decimal(median));
-        table.row("least", Figures.decimal(sorted[0]));
-        table.row("most", Figures.decimal(sorted[sorted.length - 1]));
+        TextTable table = new TextTable("FIGURE", "MS");
+        table.row("first run", PerfThroughputStats.decimal(first));
+        table.row("median of " + runs, PerfThroughputStats.decimal(median));
+        table.row("least", PerfThroughputStats.decimal(sorted[0]));
+        table.row("most", PerfThroughputStats.decimal(sorted[sorted.length - 1]));
         record Joined(String test, int runs, double firstMs, double medianMs, double minMs, double maxMs) {}
-        context.print(Result.of(
+        context.print(CommandResult.of(
                 new Joined(
                         "join",
                         runs,
-                        Figures.rounded(first),
-                        Figures.rounded(median),
-                        Figures.rounded(sorted[0]),
-                        Figures.rounded(sorted[sorted.length - 1])),
+                        PerfThroughputStats.rounded(first),
+                        PerfThroughputStats.rounded(median),
+                        PerfThroughputStats.rounded(sorted[0]),
+                        PerfThroughputStats.rounded(sorted[sorted.length - 1])),
                 table));
     }
 }

@@ -27,7 +27,7 @@ public final class PerfJson {
             long offsetsRepeated,
             Optional<Content> content,
             boolean clean,
-            TopicGuarantees settings) {}
+            TopicDurabilitySettings settings) {}
 
     public record Throughput(
             long records,
@@ -52,7 +52,7 @@ public final class PerfJson {
 
     record WriteSettings(
             String acks,
-            @Json.Flat TopicGuarantees topic,
+            @Json.Flat TopicDurabilitySettings topic,
             boolean idempotent,
             String compression,
             int batchBytes,

@@ -3,9 +3,9 @@ package io.lograft.cli.perf;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Progress;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ProgressPrinter;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -85,7 +85,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
     private int sizeBytes;
 
     @Mixin
-    private WriteOptions writeOptions;
+    private PerfProducerOptions writeOptions;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -95,16 +95,17 @@ final class PerfLatencyCommand implements Callable<Integer> {
         // Two connections, as if one application wrote and another one read.
         try (Lograft writing = context.connectWithSdkTimeouts();
                 Lograft reading = context.connectWithSdkTimeouts()) {
-            TopicGuarantees settings = writeOptions.prepare(writing.admin(), topic);
+            TopicDurabilitySettings settings = writeOptions.prepare(writing.admin(), topic);
             try (Producer producer = writing.producer(options);
                     Consumer consumer = reading.consumer()) {
-                LatencyRun.Load load = load();
-                LatencyRun run = new LatencyRun(producer, consumer, load);
-                try (Progress progress = Progress.ofRecords("perf latency", load.total(), context.err())) {
+                PerfLatencyRun.Load load = load();
+                PerfLatencyRun run = new PerfLatencyRun(producer, consumer, load);
+                try (ProgressPrinter progress =
+                        ProgressPrinter.ofRecords("perf latency", load.total(), context.err())) {
                     run.run(progress);
                 }
-                print(context, settings, run.ledger());
-                return verdict(run.ledger().outcome());
+                print(context, settings, run.tracker());
+                return exitStatus(run.tracker().outcome());
             }
         }
     }
@@ -153,8 +154,8 @@ final class PerfLatencyCommand implements Callable<Integer> {
         return durationSeconds == null ? DURATION_SECONDS_DEFAULT : durationSeconds;
     }
 
-    private LatencyRun.Load load() {
-        return new LatencyRun.Load(
+    private PerfLatencyRun.Load load() {
+        return new PerfLatencyRun.Load(
                 topic,
                 sizeBytes,
                 rate,
@@ -163,35 +164,43 @@ final class PerfLatencyCommand implements Callable<Integer> {
                 Duration.ofMillis(Math.round(arrivalSeconds * 1000)));
     }
 
-    private void print(CliContext context, TopicGuarantees settings, LatencyLedger ledger) {
-        LatencyLedger.Outcome outcome = ledger.outcome();
-        LatencyLedger.Outcome warmUp = ledger.warmUpOutcome();
-        context.print(Result.of(json(settings, ledger, outcome, warmUp), out -> {
-            out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", " + Figures.decimal(rate)
+    private void print(CliContext context, TopicDurabilitySettings settings, PerfLatencyTracker ledger) {
+        PerfLatencyTracker.Outcome outcome = ledger.outcome();
+        PerfLatencyTracker.Outcome warmUp = ledger.warmUpOutcome();
+        context.print(CommandResult.of(json(settings, ledger, outcome, warmUp), out -> {
+            out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", " + PerfThroughputStats.decimal(rate)
                     + " records/s wanted");
-            Table latencies = new Table("LATENCY MS", "ACKNOWLEDGED", "END TO END");
+            TextTable latencies = new TextTable("LATENCY MS", "ACKNOWLEDGED", "END TO END");
             Percentiles acknowledged = latencies(outcome.acknowledgementUs());
             Percentiles endToEnd = latencies(outcome.endToEndUs());
-            latencies.row("p50", Figures.decimal(acknowledged.p50), Figures.decimal(endToEnd.p50));
-            latencies.row("p95", Figures.decimal(acknowledged.p95), Figures.decimal(endToEnd.p95));
-            latencies.row("p99", Figures.decimal(acknowledged.p99), Figures.decimal(endToEnd.p99));
-            latencies.row("p99.9", Figures.decimal(acknowledged.p999), Figures.decimal(endToEnd.p999));
-            latencies.row("max", Figures.decimal(acknowledged.max), Figures.decimal(endToEnd.max));
-            latencies.row("mean", Figures.decimal(acknowledged.mean), Figures.decimal(endToEnd.mean));
+            latencies.row(
+                    "p50", PerfThroughputStats.decimal(acknowledged.p50), PerfThroughputStats.decimal(endToEnd.p50));
+            latencies.row(
+                    "p95", PerfThroughputStats.decimal(acknowledged.p95), PerfThroughputStats.decimal(endToEnd.p95));
+            latencies.row(
+                    "p99", PerfThroughputStats.decimal(acknowledged.p99), PerfThroughputStats.decimal(endToEnd.p99));
+            latencies.row(
+                    "p99.9",
+                    PerfThroughputStats.decimal(acknowledged.p999),
+                    PerfThroughputStats.decimal(endToEnd.p999));
+            latencies.row(
+                    "max", PerfThroughputStats.decimal(acknowledged.max), PerfThroughputStats.decimal(endToEnd.max));
+            latencies.row(
+                    "mean", PerfThroughputStats.decimal(acknowledged.mean), PerfThroughputStats.decimal(endToEnd.mean));
             out.print(latencies);
             out.println();
-            Table table = new Table("FIGURE", "VALUE");
-            LatencyLedger.Arrivals arrivals = outcome.arrivals();
-            table.row("records acknowledged", Figures.grouped(outcome.acknowledged()));
-            table.row("seconds", Figures.decimal(ledger.seconds()));
-            table.row("records/s", Figures.decimal(recordsPerSecond(ledger, outcome)));
-            table.row("failed", Figures.grouped(outcome.failed()));
-            table.row("read in time", Figures.grouped(arrivals.inTime()));
-            table.row("missing", Figures.grouped(arrivals.missing()));
-            table.row("of these, read late", Figures.grouped(arrivals.late()));
-            table.row("read again", Figures.grouped(arrivals.duplicates()));
-            table.row("left out, of the warm-up", Figures.grouped(warmUp.sent()));
-            table.row("left out, not of this run", Figures.grouped(ledger.foreign()));
+            TextTable table = new TextTable("FIGURE", "VALUE");
+            PerfLatencyTracker.Arrivals arrivals = outcome.arrivals();
+            table.row("records acknowledged", PerfThroughputStats.grouped(outcome.acknowledged()));
+            table.row("seconds", PerfThroughputStats.decimal(ledger.seconds()));
+            table.row("records/s", PerfThroughputStats.decimal(recordsPerSecond(ledger, outcome)));
+            table.row("failed", PerfThroughputStats.grouped(outcome.failed()));
+            table.row("read in time", PerfThroughputStats.grouped(arrivals.inTime()));
+            table.row("missing", PerfThroughputStats.grouped(arrivals.missing()));
+            table.row("of these, read late", PerfThroughputStats.grouped(arrivals.late()));
+            table.row("read again", PerfThroughputStats.grouped(arrivals.duplicates()));
+            table.row("left out, of the warm-up", PerfThroughputStats.grouped(warmUp.sent()));
+            table.row("left out, not of this run", PerfThroughputStats.grouped(ledger.foreign()));
             out.print(table);
         }));
     }
@@ -225,10 +234,10 @@ final class PerfLatencyCommand implements Callable<Integer> {
     private record RunSettings(@Json.Flat PerfJson.WriteSettings writing, double arrivalSeconds) {}
 
     private Measured json(
-            TopicGuarantees settings,
-            LatencyLedger ledger,
-            LatencyLedger.Outcome outcome,
-            LatencyLedger.Outcome warmUp) {
+            TopicDurabilitySettings settings,
+            PerfLatencyTracker ledger,
+            PerfLatencyTracker.Outcome outcome,
+            PerfLatencyTracker.Outcome warmUp) {
         return new Measured(
                 "latency",
                 topic,
@@ -236,8 +245,8 @@ final class PerfLatencyCommand implements Callable<Integer> {
                 rate,
                 outcome.sent(),
                 outcome.acknowledged(),
-                Figures.rounded(ledger.seconds()),
-                Figures.rounded(recordsPerSecond(ledger, outcome)),
+                PerfThroughputStats.rounded(ledger.seconds()),
+                PerfThroughputStats.rounded(recordsPerSecond(ledger, outcome)),
                 outcome.failed(),
                 Optional.ofNullable(outcome.firstFailure()).map(Throwable::getMessage),
                 outcome.arrivals().inTime(),
@@ -256,7 +265,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
                 new RunSettings(writeOptions.json(settings, spec), arrivalSeconds));
     }
 
-    private static double recordsPerSecond(LatencyLedger ledger, LatencyLedger.Outcome outcome) {
+    private static double recordsPerSecond(PerfLatencyTracker ledger, PerfLatencyTracker.Outcome outcome) {
         return ledger.seconds() == 0 ? 0 : outcome.acknowledged() / ledger.seconds();
     }
 
@@ -267,10 +276,10 @@ final class PerfLatencyCommand implements Callable<Integer> {
                 us.getValueAtPercentile(99) / MICROS_PER_MS,
                 us.getValueAtPercentile(99.9) / MICROS_PER_MS,
                 us.getMaxValue() / MICROS_PER_MS,
-                Figures.rounded(us.getMean() / MICROS_PER_MS));
+                PerfThroughputStats.rounded(us.getMean() / MICROS_PER_MS));
     }
 
-    private int verdict(LatencyLedger.Outcome outcome) {
+    private int exitStatus(PerfLatencyTracker.Outcome outcome) {
         List<String> problems = problems(outcome);
         if (problems.isEmpty()) {
             return 0;
@@ -281,7 +290,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
         throw new CliFailure(code, String.join("; ", problems));
     }
 
-    private List<String> problems(LatencyLedger.Outcome outcome) {
+    private List<String> problems(PerfLatencyTracker.Outcome outcome) {
         List<String> problems = new ArrayList<>();
         if (outcome.arrivals().missing() > 0) {
             problems.add(Amount.past(outcome.arrivals().missing(), "acknowledged record") + " not read within "

@@ -2,10 +2,10 @@ package io.lograft.cli.perf;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Progress;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
-import io.lograft.cli.load.AckTally;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ProgressPrinter;
+import io.lograft.cli.TextTable;
+import io.lograft.cli.load.LoadTestAckStats;
 import io.lograft.client.Acks;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerOptions;
@@ -89,7 +89,7 @@ final class PerfProduceCommand implements Callable<Integer> {
     private Integer transactionMs;
 
     @Mixin
-    private WriteOptions writeOptions;
+    private PerfProducerOptions writeOptions;
 
     @Mixin
     private BrokerCpuOptions cpuOptions;
@@ -99,18 +99,18 @@ final class PerfProduceCommand implements Callable<Integer> {
         check();
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connectWithSdkTimeouts()) {
-            TopicGuarantees settings = writeOptions.prepare(cluster.admin(), topic);
-            BrokerCpu brokerCpu = cpuOptions.open(cluster.admin());
+            TopicDurabilitySettings settings = writeOptions.prepare(cluster.admin(), topic);
+            BrokerCpuSampler brokerCpu = cpuOptions.open(cluster.admin());
             ProducerOptions options = writeOptions.producer(spec);
-            try (RecordSink sink = sink(cluster, options);
-                    RecordSource source = source()) {
-                AckTally warmUp = warmUp(sink, source, context);
+            try (PerfProducer sink = sink(cluster, options);
+                    PerfValueSource source = source()) {
+                LoadTestAckStats warmUp = warmUp(sink, source, context);
                 if (warmUp.failedCount() > 0) {
                     return fail(warmUp);
                 }
-                ProduceRun run = new ProduceRun(sink, topic, source, isKeyed);
-                Figures figures = measure(run, brokerCpu, context);
-                print(context, settings, run.tally(), figures);
+                PerfProduceRun run = new PerfProduceRun(sink, topic, source, isKeyed);
+                PerfThroughputStats stats = measure(run, brokerCpu, context);
+                print(context, settings, run.tally(), stats);
                 return run.tally().acks().failedCount() == 0
                         ? 0
                         : fail(run.tally().acks());
@@ -147,68 +147,70 @@ final class PerfProduceCommand implements Callable<Integer> {
         }
     }
 
-    private RecordSink sink(Lograft cluster, ProducerOptions options) {
+    private PerfProducer sink(Lograft cluster, ProducerOptions options) {
         if (transactionalId != null) {
             Duration length = Duration.ofMillis(transactionMs == null ? TRANSACTION_MS_DEFAULT : transactionMs);
-            return new TransactionalSink(cluster, transactionalId, length, options);
+            return new TransactionalPerfProducer(cluster, transactionalId, length, options);
         }
-        return isNamed ? RecordSink.named(cluster, options) : RecordSink.plain(cluster, options);
+        return isNamed ? PerfProducer.named(cluster, options) : PerfProducer.plain(cluster, options);
     }
 
-    private RecordSource source() throws IOException {
+    private PerfValueSource source() throws IOException {
         return file == null
-                ? new RecordSource.FixedSize(ThreadLocalRandom.current().nextInt(), sizeBytes)
-                : new RecordSource.FileLines(file, records != null);
+                ? new PerfValueSource.FixedSize(ThreadLocalRandom.current().nextInt(), sizeBytes)
+                : new PerfValueSource.FileLines(file, records != null);
     }
 
-    private AckTally warmUp(RecordSink sink, RecordSource source, CliContext context) throws IOException {
-        ProduceRun run = new ProduceRun(sink, topic, source, isKeyed);
+    private LoadTestAckStats warmUp(PerfProducer sink, PerfValueSource source, CliContext context) throws IOException {
+        PerfProduceRun run = new PerfProduceRun(sink, topic, source, isKeyed);
         if (warmUpRecords > 0) {
-            try (Progress progress = Progress.ofRecords("warm-up", warmUpRecords, context.err())) {
+            try (ProgressPrinter progress = ProgressPrinter.ofRecords("warm-up", warmUpRecords, context.err())) {
                 run.run(warmUpRecords, rate, progress);
             }
         }
         return run.tally().acks();
     }
 
-    private Figures measure(ProduceRun run, BrokerCpu brokerCpu, CliContext context) throws IOException {
+    private PerfThroughputStats measure(PerfProduceRun run, BrokerCpuSampler brokerCpu, CliContext context)
+            throws IOException {
         long recordsMax = records != null ? records : file == null ? RECORDS_DEFAULT : Long.MAX_VALUE;
         OptionalDouble brokersBefore = brokerCpu.seconds();
-        double clientBefore = BrokerCpu.ofThisProcess();
+        double clientBefore = BrokerCpuSampler.ofThisProcess();
         double seconds;
-        try (Progress progress =
-                Progress.ofRecords("perf produce", recordsMax == Long.MAX_VALUE ? -1 : recordsMax, context.err())) {
+        try (ProgressPrinter progress = ProgressPrinter.ofRecords(
+                "perf produce", recordsMax == Long.MAX_VALUE ? -1 : recordsMax, context.err())) {
             seconds = run.run(recordsMax, rate, progress);
         }
-        double clientCpu = BrokerCpu.ofThisProcess() - clientBefore;
-        return new Figures(
+        double clientCpu = BrokerCpuSampler.ofThisProcess() - clientBefore;
+        return new PerfThroughputStats(
                 run.tally().acks().acknowledgedCount(),
                 run.bytes(),
                 seconds,
                 clientCpu,
-                BrokerCpu.difference(brokersBefore, brokerCpu.seconds()));
+                BrokerCpuSampler.difference(brokersBefore, brokerCpu.seconds()));
     }
 
-    private void print(CliContext context, TopicGuarantees settings, ProduceTally tally, Figures figures) {
+    private void print(
+            CliContext context, TopicDurabilitySettings settings, PerfProduceStats tally, PerfThroughputStats stats) {
         PerfJson.Produced document = new PerfJson.Produced(
                 "produce",
                 topic,
                 file == null ? Optional.of(sizeBytes) : Optional.empty(),
                 rate == 0 ? Optional.empty() : Optional.of(rate),
-                figures.json(),
+                stats.json(),
                 tally.json(),
                 writeOptions.json(settings, spec));
-        context.print(Result.of(document, out -> {
+        context.print(CommandResult.of(document, out -> {
             out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", "
-                    + (rate == 0 ? "flat out" : Figures.decimal(rate) + " records/s wanted"));
-            Table table = new Table("FIGURE", "VALUE");
-            figures.addTo(table);
+                    + (rate == 0 ? "flat out" : PerfThroughputStats.decimal(rate) + " records/s wanted"));
+            TextTable table = new TextTable("FIGURE", "VALUE");
+            stats.addTo(table);
             tally.addTo(table);
             out.print(table);
         }));
     }
 
-    private static int fail(AckTally tally) {
+    private static int fail(LoadTestAckStats tally) {
         String reason = tally.firstFailure().reason();
         throw new CliFailure(
                 tally.firstFailure().code().name(),

@@ -1,6 +1,6 @@
 package io.lograft.cli.produce;
 
-import io.lograft.broker.schema.RecordEncoder;
+import io.lograft.broker.schema.SchemaRecordEncoder;
 import io.lograft.cli.CliFailure;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
@@ -57,7 +57,7 @@ final class EncodeOptions {
         if (schema == null) {
             return UnaryOperator.identity();
         }
-        RecordEncoder encoder = encoder(cluster.admin().schemas(), schema, typeName);
+        SchemaRecordEncoder encoder = encoder(cluster.admin().schemas(), schema, typeName);
         return json -> {
             try {
                 return json == null
@@ -74,13 +74,13 @@ final class EncodeOptions {
         };
     }
 
-    private static RecordEncoder encoder(SchemaAdmin schemas, String schema, String typeName) {
+    private static SchemaRecordEncoder encoder(SchemaAdmin schemas, String schema, String typeName) {
         Matcher numbered = NUMBERED.matcher(schema);
         SchemaVersion version = numbered.matches()
                 ? schemas.version(numbered.group(1), Integer.parseInt(numbered.group(2)))
                 : schemas.version(schema, SchemaVersion.LATEST);
         try {
-            return RecordEncoder.of(schemas, version, typeName);
+            return SchemaRecordEncoder.of(schemas, version, typeName);
         } catch (IOException unusable) {
             throw new CliFailure(ErrorCode.INVALID_SCHEMA.name(), unusable.getMessage());
         }

@@ -1,13 +1,13 @@
 package io.lograft.cli.produce;
 
+import io.lograft.cli.BomDecodingInputStream;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.DurationConverter;
 import io.lograft.cli.LineReader;
-import io.lograft.cli.Result;
-import io.lograft.cli.SavedText;
 import io.lograft.cli.Terminal;
-import io.lograft.cli.TimeSpan;
 import io.lograft.client.Acks;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -50,9 +50,9 @@ import picocli.CommandLine.Spec;
             "  echo 'order-7:NULL' | lograft produce state --key-separator : --null-marker NULL",
             "  lograft consume orders --from-beginning --until-end -o json | lograft produce copy --input json"
         })
-public final class ProduceCommand extends ClusterVerb {
+public final class ProduceCommand extends ConnectedCommand {
     /** How long the command waits for acknowledgements after a signal such as Ctrl-C. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
 
     @Parameters(paramLabel = "TOPIC", description = "Topic to write to.")
     private String topic;
@@ -68,7 +68,7 @@ public final class ProduceCommand extends ClusterVerb {
     private boolean isStrict;
 
     @ArgGroup(exclusive = false)
-    private LineHeaders lineHeaders;
+    private ProduceHeaderOptions lineHeaders;
 
     @Option(
             names = "--null-marker",
@@ -82,7 +82,7 @@ public final class ProduceCommand extends ClusterVerb {
             paramLabel = "text|json",
             defaultValue = "text",
             description = "What a line holds: text, or a record as 'consume --output json' prints it. Default: text.")
-    private RecordLines.Form input;
+    private ProduceLineParser.Form input;
 
     @Option(names = "--partition", paramLabel = "P", description = "Write to this partition only.")
     private Integer partition;
@@ -93,7 +93,7 @@ public final class ProduceCommand extends ClusterVerb {
     @Option(
             names = "--delay",
             paramLabel = "TIME",
-            converter = TimeSpan.class,
+            converter = DurationConverter.class,
             description = "Queues deliver each record only after this time, such as 10m. Consumers see it at once.")
     private Duration delay;
 
@@ -132,27 +132,27 @@ public final class ProduceCommand extends ClusterVerb {
     }
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
-        RecordLines records = new RecordLines(topic, lineOptions());
+    protected CommandResult run(CliContext context, Lograft cluster) {
+        ProduceLineParser records = new ProduceLineParser(topic, lineOptions());
         ProducerOptions options = producerOptions();
         context.checkTopic(cluster, topic);
         if (partition != null) {
             CliContext.partition(topic, partition);
         }
         if (delay != null) {
-            DelayCheck.check(cluster.admin(), topic, delay, context.err());
+            ProduceDelayRetentionChecker.check(cluster.admin(), topic, delay, context.err());
         }
         UnaryOperator<ProducerRecord> encoding = encode.encoding(cluster);
         StoppableInput stdin = new StoppableInput(System.in);
-        LineReader lines = new LineReader(new SavedText(stdin), stdin::isStopped);
+        LineReader lines = new LineReader(new BomDecodingInputStream(stdin), stdin::isStopped);
         CliFailure unreadable = null;
-        if (Terminal.isTyped()) {
+        if (Terminal.isStdinTerminal()) {
             context.err().println("Each line that you type becomes a record; Ctrl-D ends.");
         }
         try (Producer producer = cluster.producer(options);
-                StallNotices waiting = new StallNotices(producer, context.err())) {
-            waiting.checkEvery(StallNotices.QUIET);
-            context.end().onSignal(stdin::stop, PATIENCE, () -> producer.close(Duration.ZERO));
+                ProducerStallReporter waiting = new ProducerStallReporter(producer, context.err())) {
+            waiting.checkEvery(ProducerStallReporter.CHECK_INTERVAL);
+            context.gracefulExit().onSignal(stdin::stop, SHUTDOWN_TIMEOUT, () -> producer.close(Duration.ZERO));
             do {
                 sendLines(producer, lines, line -> records.record(line).map(encoding));
                 producer.flush();
@@ -173,10 +173,10 @@ public final class ProduceCommand extends ClusterVerb {
         if (unreadable != null) {
             throw unreadable;
         }
-        return Result.NONE;
+        return CommandResult.NONE;
     }
 
-    private RecordLines.Options lineOptions() {
+    private ProduceLineParser.Options lineOptions() {
         headers.stream().filter(header -> header.indexOf('=') < 1).findFirst().ifPresent(header -> {
             throw new ParameterException(spec.commandLine(), "--header '" + header + "' is not K=V");
         });
@@ -184,11 +184,11 @@ public final class ProduceCommand extends ClusterVerb {
             throw new ParameterException(
                     spec.commandLine(), "--key-separator is empty; leave it out for records without keys");
         }
-        if (keySeparator != null && input == RecordLines.Form.JSON) {
+        if (keySeparator != null && input == ProduceLineParser.Form.JSON) {
             throw new ParameterException(
                     spec.commandLine(), "--key-separator is for --input text; in JSON the key has a field of its own");
         }
-        if (lineHeaders != null && input == RecordLines.Form.JSON) {
+        if (lineHeaders != null && input == ProduceLineParser.Form.JSON) {
             throw new ParameterException(
                     spec.commandLine(), "--headers-delimiter is for --input text; JSON has \"headers\"");
         }
@@ -196,7 +196,7 @@ public final class ProduceCommand extends ClusterVerb {
             throw new ParameterException(spec.commandLine(), "--headers-delimiter is empty");
         }
         String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
-        return new RecordLines.Options(input, separator, nullMarker, headers, partition, lineHeaders, isStrict);
+        return new ProduceLineParser.Options(input, separator, nullMarker, headers, partition, lineHeaders, isStrict);
     }
 
     private ProducerOptions producerOptions() {
@@ -237,9 +237,9 @@ public final class ProduceCommand extends ClusterVerb {
     private record Produced(
             String topic, long acknowledged, long failed, long linesRead, Optional<Long> firstFailedLine) {}
 
-    private void print(CliContext context, LineReader lines, RecordLines records) {
+    private void print(CliContext context, LineReader lines, ProduceLineParser records) {
         Optional<Long> failedLine = Optional.ofNullable(firstRefusal.get()).map(Refusal::line);
-        context.print(Result.onlyAsDocument(
+        context.print(CommandResult.onlyAsDocument(
                 new Produced(topic, acknowledged.get(), failed.get(), lines.count(), failedLine)));
         context.err()
                 .println(Amount.of(acknowledged.get(), "record") + " written to " + topic
@@ -255,7 +255,7 @@ public final class ProduceCommand extends ClusterVerb {
         noteReturns(context, lines, records);
     }
 
-    private static void noteReturns(CliContext context, LineReader lines, RecordLines records) {
+    private static void noteReturns(CliContext context, LineReader lines, ProduceLineParser records) {
         if (lines.count() == 1 && records.returnsInFirst() > 0) {
             context.err()
                     .println("note: the one line has " + Amount.of(records.returnsInFirst(), "carriage return")

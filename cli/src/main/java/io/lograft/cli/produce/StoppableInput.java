@@ -11,7 +11,7 @@ import java.io.InputStream;
 final class StoppableInput extends InputStream {
     private static final int PIECE_BYTES = 64 << 10;
     /** How long a read in flight may still complete after the stop. */
-    private static final long UNDER_WAY_NS = 100_000_000;
+    private static final long IN_FLIGHT_READ_NS = 100_000_000;
 
     private final InputStream in;
     private final byte[] piece = new byte[PIECE_BYTES];
@@ -58,7 +58,7 @@ final class StoppableInput extends InputStream {
             reader.start();
         }
         while (start == end && !isAtEnd && failure == null) {
-            long leftMs = (stoppedNs + UNDER_WAY_NS - System.nanoTime()) / 1_000_000;
+            long leftMs = (stoppedNs + IN_FLIGHT_READ_NS - System.nanoTime()) / 1_000_000;
             if (isStopped && (!isReading || leftMs <= 0)) {
                 return -1;
             }

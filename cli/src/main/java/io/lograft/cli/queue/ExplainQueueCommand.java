@@ -2,11 +2,11 @@ package io.lograft.cli.queue;
 
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.QueueFindings;
-import io.lograft.broker.report.QueueHoldup;
 import io.lograft.broker.report.QueueJson;
+import io.lograft.broker.report.UnfinishedQueueRecord;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.Result;
-import io.lograft.cli.explain.FindingsResult;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.explain.ExplainCommandOutput;
 import io.lograft.client.Lograft;
 import io.lograft.client.queue.QueueDescription;
 import java.util.List;
@@ -23,27 +23,27 @@ import picocli.CommandLine.Command;
                 + " their next attempt is.",
         footer = {"", "Examples:", "  lograft queue explain billing", "  lograft queue explain billing --key customer-7"
         })
-final class ExplainQueueCommand extends QueueVerb {
+final class ExplainQueueCommand extends QueueSubcommand {
     @ArgGroup
-    private KeyChoice key;
+    private RecordKeyOption key;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         QueueDescription explained =
                 key == null ? cluster.queues().explain(queue) : cluster.queues().explain(queue, key.bytes());
         long nowMs = System.currentTimeMillis();
         List<Finding> findings = QueueFindings.of(explained, nowMs);
-        List<QueueHoldup> holdups = QueueHoldup.worst(explained);
+        List<UnfinishedQueueRecord> holdups = UnfinishedQueueRecord.worst(explained);
         String subject = "queue " + queue;
         record Explained(String subject, List<Finding.Advice> findings, List<QueueJson.HeldRecord> holdups) {}
         Explained json = new Explained(
                 subject,
                 Finding.json(findings),
-                holdups.stream().map(QueueJson::holdup).toList());
-        return Result.of(json, out -> {
-            FindingsResult.of(subject, findings).text().accept(out);
+                holdups.stream().map(QueueJson::heldRecord).toList());
+        return CommandResult.of(json, out -> {
+            ExplainCommandOutput.of(subject, findings).text().accept(out);
             if (!holdups.isEmpty()) {
-                out.print(QueueTables.holdups(holdups, nowMs));
+                out.print(QueueTableFormatter.blockedRecords(holdups, nowMs));
             } else if (key != null) {
                 // A leader reads its log only as far as workers ask for records.
                 out.println("no record with that key is unfinished, among those that the queue has read so far");

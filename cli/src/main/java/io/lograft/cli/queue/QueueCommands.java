@@ -2,12 +2,12 @@ package io.lograft.cli.queue;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueJson;
-import io.lograft.broker.report.QueueWords;
+import io.lograft.broker.report.QueueTextFormatter;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueDescription;
@@ -37,9 +37,9 @@ import picocli.CommandLine.Option;
             QueueCommands.Redrive.class,
             ResetQueueCommand.class,
             QueueCommands.Delete.class,
-            WorkCommand.class
+            QueueWorkCommand.class
         })
-public final class QueueCommands extends NounCommand {
+public final class QueueCommands extends ParentOnlyCommand {
 
     /** {@code queue create}. */
     @Command(
@@ -50,7 +50,7 @@ public final class QueueCommands extends NounCommand {
                         + " gets 10 attempts with pauses from 1s to 5m, and then goes to the topic dlq.QUEUE."
             },
             footer = {"", "Example:", "  lograft queue create billing --topic orders --order key --backoff 1s..5m"})
-    static final class Create extends QueueVerb {
+    static final class Create extends QueueSubcommand {
         @Option(
                 names = "--topic",
                 paramLabel = "T",
@@ -60,13 +60,13 @@ public final class QueueCommands extends NounCommand {
         private List<String> topics;
 
         @Mixin
-        private QueueRuleOptions rules;
+        private QueueSettingOptions rules;
 
         @Option(names = "--if-not-exists", description = "Do nothing if the queue already exists.")
         private boolean isOnlyNew;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             NewQueue wanted = NewQueue.of(queue, topics);
             for (Map.Entry<String, String> setting : rules.settings().entrySet()) {
                 wanted = wanted.withSetting(setting.getKey(), setting.getValue());
@@ -80,8 +80,8 @@ public final class QueueCommands extends NounCommand {
             record Created(@Json.Flat QueueJson.DescribedQueue queue, boolean created) {}
             Created json = new Created(QueueJson.queue(now), isCreated);
             return isCreated
-                    ? Result.of(json, out -> QueueTables.printSummary(out, "created ", now))
-                    : Result.of(json, "queue " + queue + " exists already");
+                    ? CommandResult.of(json, out -> QueueTableFormatter.printSummary(out, "created ", now))
+                    : CommandResult.of(json, "queue " + queue + " exists already");
         }
     }
 
@@ -90,12 +90,12 @@ public final class QueueCommands extends NounCommand {
             name = "alter",
             description = "Change the settings of a queue, or add topics to it. Workers can keep running.",
             footer = {"", "Example:", "  lograft queue alter billing --attempts 20 --backoff 5s..1h"})
-    static final class Alter extends QueueVerb {
+    static final class Alter extends QueueSubcommand {
         @Option(names = "--add-topic", paramLabel = "T", split = ",", description = "One more topic; may be repeated.")
         private List<String> topics = new ArrayList<>();
 
         @Mixin
-        private QueueRuleOptions rules;
+        private QueueSettingOptions rules;
 
         @Option(
                 names = "--remove",
@@ -104,7 +104,7 @@ public final class QueueCommands extends NounCommand {
         private List<String> removed = new ArrayList<>();
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             Map<String, String> settings = rules.settings();
             if (settings.isEmpty() && removed.isEmpty() && topics.isEmpty()) {
                 throw new CliFailure(CliFailure.USAGE, "nothing to change: give an option such as --attempts N");
@@ -116,7 +116,8 @@ public final class QueueCommands extends NounCommand {
                 cluster.queues().addTopics(queue, topics);
             }
             QueueDescription now = cluster.queues().describe(queue);
-            return Result.of(QueueJson.queue(now), out -> QueueTables.printSummary(out, "changed ", now));
+            return CommandResult.of(
+                    QueueJson.queue(now), out -> QueueTableFormatter.printSummary(out, "changed ", now));
         }
     }
 
@@ -125,14 +126,14 @@ public final class QueueCommands extends NounCommand {
             name = "list",
             description = "List all queues, including the share groups of Kafka's clients.",
             footer = {"", "Example:", "  lograft queue list"})
-    static final class ListQueues extends ClusterVerb {
+    static final class ListQueues extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             Queues queues = cluster.queues();
             List<QueueJson.ListedQueue> rows = queues.list().stream()
                     .map(listed -> QueueJson.listed(queues, listed))
                     .toList();
-            return Result.of(rows, QueueTables.queues(rows))
+            return CommandResult.of(rows, QueueTableFormatter.queues(rows))
                     .then(() -> rows.forEach(row -> row.failure()
                             .ifPresent(why -> context.err().println("warning: " + row.queue() + ": " + why))));
         }
@@ -143,17 +144,17 @@ public final class QueueCommands extends NounCommand {
             name = "describe",
             description = "Show a queue's workers, and count its unfinished records in each partition.",
             footer = {"", "Example:", "  lograft queue describe billing"})
-    static final class Describe extends QueueVerb {
+    static final class Describe extends QueueSubcommand {
         @Option(names = "--settings", description = "Also list all settings of the queue.")
         private boolean hasSettings;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             QueueDescription described = cluster.queues().describe(queue);
-            return Result.of(QueueJson.queue(described), out -> {
-                QueueTables.print(out, described);
+            return CommandResult.of(QueueJson.queue(described), out -> {
+                QueueTableFormatter.print(out, described);
                 if (hasSettings) {
-                    out.print(QueueTables.settings(described));
+                    out.print(QueueTableFormatter.settings(described));
                 }
             });
         }
@@ -164,17 +165,17 @@ public final class QueueCommands extends NounCommand {
             name = "retry",
             description = "End the pauses of failed records, so that they are delivered now. Delays stay.",
             footer = {"", "Example:", "  lograft queue retry billing --key customer-7"})
-    static final class Retry extends QueueVerb {
+    static final class Retry extends QueueSubcommand {
         @ArgGroup
-        private KeyChoice key;
+        private RecordKeyOption key;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             long count = key == null
                     ? cluster.queues().retry(queue)
                     : cluster.queues().retry(queue, key.bytes());
             record Retried(String queue, long retried) {}
-            return Result.of(
+            return CommandResult.of(
                     new Retried(queue, count),
                     count == 0
                             ? "no record was waiting for a retry"
@@ -195,7 +196,7 @@ public final class QueueCommands extends NounCommand {
                 "  lograft queue redrive billing",
                 "  lograft queue redrive billing --letter 0@17,0@21"
             })
-    static final class Redrive extends QueueVerb {
+    static final class Redrive extends QueueSubcommand {
         @Option(
                 names = "--letter",
                 paramLabel = "PARTITION@OFFSET",
@@ -205,21 +206,23 @@ public final class QueueCommands extends NounCommand {
         private List<String> letters;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             Set<Queues.LetterId> chosen = chosen();
             Queues.Redriven redriven = letters == null
                     ? cluster.queues().redrive(queue)
                     : cluster.queues().redrive(queue, chosen);
             record Redriven(String queue, @Json.Flat Queues.Redriven outcome) {}
-            return Result.of(new Redriven(queue, redriven), QueueWords.redriven(redriven, chosen.size()));
+            return CommandResult.of(
+                    new Redriven(queue, redriven), QueueTextFormatter.redriven(redriven, chosen.size()));
         }
 
         private Set<Queues.LetterId> chosen() {
             try {
                 return letters == null
                         ? Set.of()
-                        : new LinkedHashSet<>(
-                                letters.stream().map(QueueWords::letter).toList());
+                        : new LinkedHashSet<>(letters.stream()
+                                .map(QueueTextFormatter::parseDeadLetterId)
+                                .toList());
             } catch (IllegalArgumentException wrong) {
                 throw wrongUsage("--letter " + wrong.getMessage());
             }
@@ -231,11 +234,11 @@ public final class QueueCommands extends NounCommand {
             name = "delete",
             description = "Delete a queue without workers. Its topics and its dead letters stay.",
             footer = {"", "Example:", "  lograft queue delete billing"})
-    static final class Delete extends QueueVerb {
+    static final class Delete extends QueueSubcommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             cluster.queues().delete(queue);
-            return Result.of(new Result.Deleted(queue), "deleted queue " + queue);
+            return CommandResult.of(new CommandResult.Deleted(queue), "deleted queue " + queue);
         }
     }
 }

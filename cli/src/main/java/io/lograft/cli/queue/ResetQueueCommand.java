@@ -1,11 +1,11 @@
 package io.lograft.cli.queue;
 
-import io.lograft.broker.report.PartitionList;
+import io.lograft.broker.report.PartitionOffsetsTextCodec;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.PointInTime;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
 import io.lograft.cli.Terminal;
+import io.lograft.cli.TextTable;
+import io.lograft.cli.TimestampParser;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.OffsetTarget;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
             "On a terminal the command asks for confirmation. In a script it does not."
         },
         footer = {"", "Example:", "  lograft queue reset billing --to-earliest --dry-run"})
-final class ResetQueueCommand extends QueueVerb {
+final class ResetQueueCommand extends QueueSubcommand {
     @Option(
             names = "--topic",
             paramLabel = "T",
@@ -75,7 +75,7 @@ final class ResetQueueCommand extends QueueVerb {
                 names = "--to-timestamp",
                 required = true,
                 paramLabel = "T",
-                description = "To the first record at or after this time: " + PointInTime.FORMS + ".")
+                description = "To the first record at or after this time: " + TimestampParser.FORMS + ".")
         private String timestamp;
     }
 
@@ -84,10 +84,10 @@ final class ResetQueueCommand extends QueueVerb {
     private record Moved(String topic, int partition, Optional<Long> before, long after) {}
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         Queues queues = cluster.queues();
-        Map<TopicPartition, Long> plan =
-                new TreeMap<>(target.offsets != null ? planOffsets(queues) : queues.planReset(queue, place(), topics));
+        Map<TopicPartition, Long> plan = new TreeMap<>(
+                target.offsets != null ? planOffsets(queues) : queues.planReset(queue, offsetTarget(), topics));
         QueueDescription before = queues.describe(queue);
         List<Moved> moves = moves(before, plan);
         boolean isWanted = !isDryRun && !plan.isEmpty();
@@ -96,7 +96,7 @@ final class ResetQueueCommand extends QueueVerb {
         if (isChanged) {
             queues.reset(queue, plan);
         }
-        return Result.of(new Reset(queue, isDryRun, moves, isChanged), out -> {
+        return CommandResult.of(new Reset(queue, isDryRun, moves, isChanged), out -> {
             if (!isAsking) {
                 out.print(table(moves));
             }
@@ -106,7 +106,7 @@ final class ResetQueueCommand extends QueueVerb {
         });
     }
 
-    private OffsetTarget place() {
+    private OffsetTarget offsetTarget() {
         if (target.isEarliest) {
             return OffsetTarget.earliest();
         }
@@ -115,7 +115,7 @@ final class ResetQueueCommand extends QueueVerb {
         }
         return target.offset != null
                 ? OffsetTarget.offset(target.offset)
-                : OffsetTarget.timestamp(parsed("--to-timestamp", target.timestamp, PointInTime::parse));
+                : OffsetTarget.timestamp(parsed("--to-timestamp", target.timestamp, TimestampParser::parse));
     }
 
     /** An offset outside a partition's log is moved to its start or end, as any other target is. */
@@ -123,7 +123,8 @@ final class ResetQueueCommand extends QueueVerb {
         if (!topics.isEmpty()) {
             throw wrongUsage("--to-offsets names its partitions itself: leave --topic out");
         }
-        Map<TopicPartition, Long> plan = new HashMap<>(parsed("--to-offsets", target.offsets, PartitionList::parse));
+        Map<TopicPartition, Long> plan =
+                new HashMap<>(parsed("--to-offsets", target.offsets, PartitionOffsetsTextCodec::parse));
         List<String> named =
                 plan.keySet().stream().map(TopicPartition::topic).distinct().toList();
         Map<TopicPartition, Long> starts = queues.planReset(queue, OffsetTarget.earliest(), named);
@@ -152,8 +153,8 @@ final class ResetQueueCommand extends QueueVerb {
                     ErrorCode.GROUP_NOT_EMPTY,
                     "queue " + queue + " has " + Amount.of(before.workers().size(), "worker") + ": stop them first");
         }
-        context.forPeople().print(table(moves).render());
-        return Terminal.confirms("Reset queue " + queue + "? This cannot be undone.", context.forPeople());
+        context.messageStream().print(table(moves).render());
+        return Terminal.confirms("Reset queue " + queue + "? This cannot be undone.", context.messageStream());
     }
 
     private static List<Moved> moves(QueueDescription before, Map<TopicPartition, Long> plan) {
@@ -170,8 +171,8 @@ final class ResetQueueCommand extends QueueVerb {
                 .toList();
     }
 
-    private static Table table(List<Moved> moves) {
-        Table table = new Table("TOPIC", "PARTITION", "OLD", "NEW");
+    private static TextTable table(List<Moved> moves) {
+        TextTable table = new TextTable("TOPIC", "PARTITION", "OLD", "NEW");
         moves.forEach(move -> table.row(
                 move.topic(),
                 move.partition(),

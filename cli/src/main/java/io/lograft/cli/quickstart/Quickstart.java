@@ -1,7 +1,7 @@
 package io.lograft.cli.quickstart;
 
-import io.lograft.cli.Patience;
-import io.lograft.cli.Progress;
+import io.lograft.cli.Deadline;
+import io.lograft.cli.ProgressPrinter;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -35,27 +35,28 @@ final class Quickstart {
 
     private final LocalCluster cluster;
     private final List<String> lines;
-    private final LineKeys keys;
+    private final QuickstartKeyExtractor keys;
     private final PrintStream notes;
     private final PrintStream progress;
 
-    /** A run with lines in {@link LineWriter#CHARSET}. */
+    /** A run with lines in {@link QuickstartProducer#CHARSET}. */
     Quickstart(LocalCluster cluster, List<String> lines, PrintStream notes, PrintStream progress) {
         this.cluster = cluster;
         this.lines = List.copyOf(lines);
-        this.keys = LineKeys.of(lines);
+        this.keys = QuickstartKeyExtractor.of(lines);
         this.notes = notes;
         this.progress = progress;
     }
 
-    Outcome run() throws Exception {
+    QuickstartResult run() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-        LineAudit audit = new LineAudit(lines);
+        QuickstartRecordVerifier audit = new QuickstartRecordVerifier(lines);
         try (Lograft client = Lograft.connect(LograftOptions.of(cluster.bootstrap()), cluster.credentials());
-                Progress read = Progress.ofSteps("read", lines.size(), progress)) {
+                ProgressPrinter read = ProgressPrinter.ofSteps("read", lines.size(), progress)) {
             String topic = createTopic(client);
             int victim = victim(client, topic);
-            try (LineGroup group = new LineGroup(client, topic, audit, keys, read, threads)) {
+            try (QuickstartConsumerGroup group =
+                    new QuickstartConsumerGroup(client, topic, audit, keys, read, threads)) {
                 notes.println("A group of two reads it; one of them is a process of its own …");
                 group.start(cluster.bootstrap(), PARTITIONS);
                 long start = System.nanoTime();
@@ -64,14 +65,14 @@ final class Quickstart {
                 long takeOverMs = group.killOther(PARTITIONS);
                 long lag = group.finish();
                 long readMs = sinceMs(start);
-                return new Outcome(
+                return new QuickstartResult(
                         topic,
-                        new Outcome.Lines(lines.size(), audit.keyCount(), audit.againCount(), lag),
+                        new QuickstartResult.Lines(lines.size(), audit.keyCount(), audit.rereadCount(), lag),
                         written.writer().tookMs(),
                         written.writer().latencies(),
-                        new Outcome.Broker(victim, written.leaderlessMs(), rejoin(client, topic, victim)),
-                        new Outcome.Reading(readMs, takeOverMs),
-                        audit.verdict());
+                        new QuickstartResult.Broker(victim, written.leaderlessMs(), rejoin(client, topic, victim)),
+                        new QuickstartResult.Reading(readMs, takeOverMs),
+                        audit.faultMessages());
             }
         } finally {
             threads.shutdownNow();
@@ -88,7 +89,7 @@ final class Quickstart {
     }
 
     /** The result of the writing; {@code leaderlessMs}: the longest time that a partition had no leader. */
-    private record Written(LineWriter writer, long leaderlessMs) {}
+    private record Written(QuickstartProducer writer, long leaderlessMs) {}
 
     private Written write(Lograft client, String topic, int victim, ExecutorService threads) throws Exception {
         String survivors = IntStream.rangeClosed(1, cluster.brokerCount())
@@ -96,10 +97,11 @@ final class Quickstart {
                 .mapToObj(cluster::address)
                 .collect(Collectors.joining(","));
         try (Lograft observer = Lograft.connect(LograftOptions.of(survivors), cluster.credentials());
-                Progress written = Progress.ofSteps("written", lines.size(), progress)) {
-            BrokerKill kill = new BrokerKill(cluster, victim, id -> leadsSomething(observer, topic, id));
+                ProgressPrinter written = ProgressPrinter.ofSteps("written", lines.size(), progress)) {
+            QuickstartBrokerKiller kill =
+                    new QuickstartBrokerKiller(cluster, victim, id -> leadsSomething(observer, topic, id));
             List<Future<Long>> killed = new ArrayList<>();
-            LineWriter writer = new LineWriter(topic, lines, keys, written);
+            QuickstartProducer writer = new QuickstartProducer(topic, lines, keys, written);
             // Otherwise the time that the observer needs to connect would count as time without a leader.
             describe(observer, topic);
             writer.write(client, () -> {
@@ -132,16 +134,16 @@ final class Quickstart {
     /** Starts the killed broker, and waits until it is in sync everywhere. */
     private long rejoin(Lograft client, String topic, int victim) throws Exception {
         notes.println("Starting broker " + victim + " again …");
-        Patience patience = new Patience(TIMEOUT);
+        Deadline deadline = new Deadline(TIMEOUT);
         cluster.restart(victim, TIMEOUT);
-        if (!patience.until(
+        if (!deadline.until(
                 () -> describe(client, topic).partitions().stream()
                         .noneMatch(TopicDescription.Partition::isUnderReplicated),
                 POLL_MS)) {
             throw new IllegalStateException(
                     "broker " + victim + " is not in sync again after " + TIMEOUT.toSeconds() + " s");
         }
-        return patience.waited().toMillis();
+        return deadline.elapsed().toMillis();
     }
 
     private static boolean leadsSomething(Lograft observer, String topic, int brokerId) {

@@ -1,11 +1,11 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.BomDecodingInputStream;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.FileTrouble;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.LineReader;
-import io.lograft.cli.Result;
-import io.lograft.cli.SavedText;
 import io.lograft.cli.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +60,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         CliContext context = CliContext.of(spec);
-        PrintStream notes = context.forPeople();
+        PrintStream notes = context.messageStream();
         List<String> lines = lines(file != null ? file : sample());
         LocalCluster cluster = LocalCluster.openOrCreate(directory, BROKERS, port);
         try {
@@ -72,10 +72,10 @@ public final class QuickstartCommand implements Callable<Integer> {
                     "  all ready after %.1f s at %s%n",
                     (System.nanoTime() - start) / 1e9,
                     cluster.bootstrap());
-            Outcome outcome = new Quickstart(cluster, lines, notes, context.err()).run();
+            QuickstartResult outcome = new Quickstart(cluster, lines, notes, context.err()).run();
             print(context, cluster, outcome);
             if (!outcome.isGood()) {
-                throw new CliFailure("NOT_CLEAN", outcome.verdict());
+                throw new CliFailure("NOT_CLEAN", outcome.faultSummary());
             }
             return 0;
         } finally {
@@ -86,13 +86,14 @@ public final class QuickstartCommand implements Callable<Integer> {
         }
     }
 
-    private void print(CliContext context, LocalCluster cluster, Outcome outcome) {
-        context.print(Result.of(outcome.json(cluster.bootstrap()), out -> {
+    private void print(CliContext context, LocalCluster cluster, QuickstartResult outcome) {
+        context.print(CommandResult.of(outcome.json(cluster.bootstrap()), out -> {
             out.println();
             out.print(outcome.table());
             if (!isOnce) {
-                String address =
-                        context.choice().isUsual(cluster.address(1)) ? "" : "--bootstrap " + cluster.address(1) + " ";
+                String address = context.connection().isDefault(cluster.address(1))
+                        ? ""
+                        : "--bootstrap " + cluster.address(1) + " ";
                 out.println();
                 out.println("The cluster keeps running at " + cluster.bootstrap() + ". Try next:");
                 out.println("  bin/lograft " + address + "topic describe " + outcome.topic());
@@ -106,12 +107,12 @@ public final class QuickstartCommand implements Callable<Integer> {
     static List<String> lines(Path source) {
         List<String> lines = new ArrayList<>();
         try (InputStream in = Files.newInputStream(source)) {
-            LineReader reader = new LineReader(new SavedText(in));
+            LineReader reader = new LineReader(new BomDecodingInputStream(in));
             for (byte[] line = reader.next(); line != null; line = reader.next()) {
-                lines.add(new String(line, LineWriter.CHARSET));
+                lines.add(new String(line, QuickstartProducer.CHARSET));
             }
         } catch (IOException e) {
-            throw new CliFailure(CliFailure.USAGE, "FILE " + source + " cannot be read: " + FileTrouble.text(e));
+            throw new CliFailure(CliFailure.USAGE, "FILE " + source + " cannot be read: " + FileErrorMessages.text(e));
         }
         if (lines.isEmpty()) {
             throw new CliFailure(CliFailure.USAGE, "FILE " + source + " is empty");

@@ -3,10 +3,10 @@ package io.lograft.cli.reassign;
 import io.lograft.broker.report.BalanceFindings;
 import io.lograft.broker.report.BalanceJson;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.Lograft;
 import java.util.List;
@@ -18,14 +18,14 @@ import picocli.CommandLine.Option;
         name = "balance",
         description = "Show how the cluster heals and balances itself.",
         subcommands = BalanceCommand.Status.class)
-public final class BalanceCommand extends NounCommand {
+public final class BalanceCommand extends ParentOnlyCommand {
 
     /** {@code cluster balance status}. */
     @Command(
             name = "status",
             description = "Show what is moving, why and for how long, and why other replicas stay.",
             footer = {"", "Example:", "  lograft cluster balance status"})
-    static final class Status extends ClusterVerb {
+    static final class Status extends ConnectedCommand {
         @Option(
                 names = "--topic",
                 paramLabel = "NAME",
@@ -33,12 +33,12 @@ public final class BalanceCommand extends NounCommand {
         private String topic = "";
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             if (!topic.isEmpty()) {
                 cluster.admin().describeTopics(List.of(topic)); // A mistyped name must not look as if nothing moved.
             }
             BalanceDescription status = cluster.admin().balance().status(topic);
-            return Result.of(BalanceJson.of(status), out -> {
+            return CommandResult.of(BalanceJson.of(status), out -> {
                 out.println("balance.mode is " + status.mode());
                 BalanceFindings.sentences(status).forEach(out::println);
                 status.notes().forEach(out::println);
@@ -50,14 +50,14 @@ public final class BalanceCommand extends NounCommand {
             });
         }
 
-        private static Table table(BalanceDescription status) {
-            Table table = new Table("TOPIC", "PARTITION", "FROM", "TO", "BYTES-LEFT", "TIME-LEFT", "BECAUSE");
+        private static TextTable table(BalanceDescription status) {
+            TextTable table = new TextTable("TOPIC", "PARTITION", "FROM", "TO", "BYTES-LEFT", "TIME-LEFT", "BECAUSE");
             status.moves()
                     .forEach(move -> table.row(
                             move.partition().topic(),
                             move.partition().partition(),
-                            Table.numbers(move.formerReplicas()),
-                            Table.numbers(move.targetReplicas()),
+                            TextTable.numbers(move.formerReplicas()),
+                            TextTable.numbers(move.targetReplicas()),
                             move.bytesLeft(),
                             BalanceFindings.timeLeft(move),
                             move.why()));

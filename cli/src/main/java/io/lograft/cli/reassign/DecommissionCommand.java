@@ -1,7 +1,7 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "If this command ends early, the moves continue. Run it again to wait for them and finish."
         },
         footer = {"", "Example:", "  lograft broker decommission 4 --throttle 50000000"})
-public final class DecommissionCommand extends EvacuationVerb {
+public final class DecommissionCommand extends BrokerRemovalSubcommand {
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
     private int brokerId;
 
@@ -36,37 +36,38 @@ public final class DecommissionCommand extends EvacuationVerb {
     private record Cancelled(int brokerId, boolean cancelled) {}
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         long throttle = throttle();
         Admin admin = cluster.admin();
-        Evacuation evacuation = new Evacuation(context, admin, brokerId, patience());
+        BrokerDecommissioner decommissioner = new BrokerDecommissioner(context, admin, brokerId, startDeadline());
         // A cluster that cannot be reached at all is not waited for.
         ClusterDescription described = admin.describeCluster();
-        boolean isDraining = Evacuation.require(described, brokerId).isDraining();
+        boolean isDraining = BrokerDecommissioner.require(described, brokerId).isDraining();
         if (cancels) {
             admin.balance().cancelRetirement(brokerId);
-            return Result.of(
+            return CommandResult.of(
                     new Cancelled(brokerId, true),
                     "broker " + brokerId + " stays in the cluster"
                             + (isDraining ? "; to end its drain: lograft broker undrain " + brokerId : ""));
         }
         String task = "decommission broker " + brokerId;
         if (Feature.HEALING.isSupportedAt(described.metadataVersion())) {
-            evacuation.checkUnlessOrdered(List.of(brokerId));
+            decommissioner.checkUnlessRetiring(List.of(brokerId));
             admin.balance().decommission(brokerId, throttle);
-            evacuation.await(task);
-            evacuation.drain();
+            decommissioner.await(task);
+            decommissioner.drain();
         } else {
             ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(throttle);
-            evacuation.moveItself(task, options);
-            if (evacuation.drain()) {
-                evacuation.moveItself(task, options); // Replicas may have been made on the broker before it drained.
+            decommissioner.moveFromClient(task, options);
+            if (decommissioner.drain()) {
+                decommissioner.moveFromClient(
+                        task, options); // Replicas may have been made on the broker before it drained.
             }
         }
-        return result(Evacuation.require(admin.describeCluster(), brokerId), evacuation.movedCount());
+        return result(BrokerDecommissioner.require(admin.describeCluster(), brokerId), decommissioner.movedCount());
     }
 
-    private Result result(ClusterDescription.Broker broker, int movedCount) {
+    private CommandResult result(ClusterDescription.Broker broker, int movedCount) {
         List<String> steps = new ArrayList<>();
         if (broker.isVoter()) {
             steps.add("metadata remove-voter " + brokerId);
@@ -75,7 +76,7 @@ public final class DecommissionCommand extends EvacuationVerb {
             steps.add("broker stop");
         }
         steps.add("broker forget " + brokerId);
-        return Result.of(json(broker, movedCount, steps), out -> {
+        return CommandResult.of(json(broker, movedCount, steps), out -> {
             out.println("broker " + brokerId + " has no replicas any more; " + Amount.past(movedCount, "partition")
                     + " moved");
             if (broker.isVoter()) {

@@ -1,9 +1,9 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.TimeSpan;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.DurationConverter;
 import io.lograft.client.Lograft;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,13 +24,13 @@ import picocli.CommandLine.Parameters;
             "The maintenance ends by itself. It neither stops nor drains the broker."
         },
         footer = {"", "Example:", "  lograft broker maintenance 2 --for 4h"})
-public final class MaintenanceCommand extends ClusterVerb {
+public final class MaintenanceCommand extends ConnectedCommand {
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
     private int brokerId;
 
     @Option(
             names = "--for",
-            converter = TimeSpan.class,
+            converter = DurationConverter.class,
             paramLabel = "TIME",
             description = "How long it lasts from now, such as 30m or 4h. At most 30d.")
     private Duration duration;
@@ -41,17 +41,17 @@ public final class MaintenanceCommand extends ClusterVerb {
     private record Maintenance(int brokerId, Optional<Instant> untilMs) {}
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         if (ends == (duration != null)) {
             throw wrongUsage("give either --for TIME or --end");
         }
         if (ends || duration.isZero()) {
             cluster.admin().balance().endMaintenance(brokerId);
-            return Result.of(
+            return CommandResult.of(
                     new Maintenance(brokerId, Optional.empty()), "broker " + brokerId + " is not in maintenance");
         }
         Instant until = cluster.admin().balance().beginMaintenance(brokerId, duration);
-        return Result.of(
+        return CommandResult.of(
                 new Maintenance(brokerId, Optional.of(until)),
                 "broker " + brokerId + " is in maintenance until " + until.truncatedTo(ChronoUnit.SECONDS));
     }

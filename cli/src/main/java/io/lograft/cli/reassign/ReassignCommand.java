@@ -13,7 +13,12 @@ import picocli.CommandLine.Spec;
             "Move replicas, or change the replication factor, while partitions are in use.",
             "The files have the format of kafka-reassign-partitions."
         },
-        subcommands = {PlanCommand.class, ExecuteCommand.class, StatusCommand.class, CancelCommand.class})
+        subcommands = {
+            ReassignPlanCommand.class,
+            ReassignExecuteCommand.class,
+            ReassignStatusCommand.class,
+            ReassignCancelCommand.class
+        })
 public final class ReassignCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -1,7 +1,7 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.Move;
+import io.lograft.broker.report.PartitionMoveProgress;
 import io.lograft.client.LograftException;
 import io.lograft.client.reassign.ReassignmentOutcome;
 import io.lograft.model.ErrorCode;
@@ -16,26 +16,27 @@ import java.util.Optional;
  */
 public final class ReassignJson {
     /** The format of Kafka's files. */
-    public record Assignment(int version, List<Placed> partitions) {}
+    public record Assignment(int version, List<PartitionReplicas> partitions) {}
 
-    public record Placed(@Json.Flat TopicPartition partition, List<Integer> replicas) {}
+    public record PartitionReplicas(@Json.Flat TopicPartition partition, List<Integer> replicas) {}
 
     /** A plan. Only the proposed assignment is written as JSON, so that the output can be executed as it is. */
     public record Proposal(
             @Json.Flat Assignment proposed, @Json.Hidden Assignment current) {}
 
-    public record Executed(boolean dryRun, long throttleBytesPerSecond, Assignment previous, List<Answer> results) {}
+    public record Executed(
+            boolean dryRun, long throttleBytesPerSecond, Assignment previous, List<PartitionResult> results) {}
 
-    public record Cancelled(List<Answer> results) {}
+    public record Cancelled(List<PartitionResult> results) {}
 
-    public record Answer(
+    public record PartitionResult(
             @Json.Flat TopicPartition partition,
             Optional<List<Integer>> replicas,
             boolean accepted,
             Optional<ErrorCode> error,
             Optional<String> message) {
-        static Answer of(ReassignmentOutcome outcome, Map<TopicPartition, List<Integer>> replicas) {
-            return new Answer(
+        static PartitionResult of(ReassignmentOutcome outcome, Map<TopicPartition, List<Integer>> replicas) {
+            return new PartitionResult(
                     outcome.topicPartition(),
                     Optional.ofNullable(replicas.get(outcome.topicPartition())),
                     outcome.isAccepted(),
@@ -45,10 +46,11 @@ public final class ReassignJson {
     }
 
     public record Status(
-            List<Move.MoveState> underWay, @Json.IfPresent Optional<List<Wanted>> file) {}
+            List<PartitionMoveProgress.MoveState> underWay,
+            @Json.IfPresent Optional<List<TargetStatus>> file) {}
 
     /** A partition of the file that the status is compared with. */
-    public record Wanted(
+    public record TargetStatus(
             @Json.Flat TopicPartition partition, List<Integer> wanted, List<Integer> replicas, String state) {}
 
     private ReassignJson() {}

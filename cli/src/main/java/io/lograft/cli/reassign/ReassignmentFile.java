@@ -23,7 +23,7 @@ final class ReassignmentFile {
      */
     static Map<TopicPartition, List<Integer>> assignment(String file) {
         Map<TopicPartition, List<Integer>> assignment = new LinkedHashMap<>();
-        JsonFile.read(file, json -> {
+        JsonFileReader.read(file, json -> {
             json.object("the document", field -> switch (field) {
                 case "version" -> version(json);
                 case "partitions" -> {
@@ -43,7 +43,7 @@ final class ReassignmentFile {
     /** {@code {"version":1,"topics":[{"topic":"t"}]}}. */
     static Set<String> topics(String file) {
         Set<String> topics = new LinkedHashSet<>();
-        JsonFile.read(file, json -> {
+        JsonFileReader.read(file, json -> {
             json.object("the document", field -> switch (field) {
                 case "version" -> version(json);
                 case "topics" -> {
@@ -60,7 +60,7 @@ final class ReassignmentFile {
         return topics;
     }
 
-    private static void topic(JsonFile json, int index, Set<String> topics) throws IOException {
+    private static void topic(JsonFileReader json, int index, Set<String> topics) throws IOException {
         json.at("topics[" + index + "]");
         int before = topics.size();
         json.object("the entry", field -> {
@@ -75,7 +75,7 @@ final class ReassignmentFile {
         }
     }
 
-    private static boolean version(JsonFile json) throws IOException {
+    private static boolean version(JsonFileReader json) throws IOException {
         int version = json.number("version");
         if (version != VERSION) {
             throw json.wrong("version is " + version + ", only " + VERSION + " is known");
@@ -85,19 +85,20 @@ final class ReassignmentFile {
 
     /** The document of an assignment. */
     static ReassignJson.Assignment json(Map<TopicPartition, List<Integer>> assignment) {
-        List<ReassignJson.Placed> partitions = new ArrayList<>();
-        assignment.forEach((partition, replicas) -> partitions.add(new ReassignJson.Placed(partition, replicas)));
+        List<ReassignJson.PartitionReplicas> partitions = new ArrayList<>();
+        assignment.forEach(
+                (partition, replicas) -> partitions.add(new ReassignJson.PartitionReplicas(partition, replicas)));
         return new ReassignJson.Assignment(VERSION, partitions);
     }
 
     /** A partition in the file. */
     private static final class Entry {
-        private final JsonFile json;
+        private final JsonFileReader json;
         private String topic;
         private int partition = -1;
         private final List<Integer> replicas = new ArrayList<>();
 
-        Entry(JsonFile json, int index) {
+        Entry(JsonFileReader json, int index) {
             this.json = json;
             json.at("partitions[" + index + "]");
         }

@@ -1,7 +1,7 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.client.LograftException;
-import io.lograft.metadata.placement.ReplicaSpread;
+import io.lograft.metadata.placement.EvenReplicaPlanner;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A proposed replica assignment that spreads partitions evenly over brokers, computed by {@link ReplicaSpread}. It is
- * deterministic, and leaves an even assignment unchanged. Pure.
+ * A proposed replica assignment that spreads partitions evenly over brokers, computed by {@link EvenReplicaPlanner}. It
+ * is deterministic, and leaves an even assignment unchanged. Pure.
  *
  * @param current replicas in assignment order
  * @param proposed the same partitions with their target replicas
@@ -38,7 +38,7 @@ record ReassignmentPlan(
                                 + Amount.of(racks.size(), "broker") + " " + racks.keySet());
             }
         });
-        SortedMap<TopicPartition, List<Integer>> proposed = ReplicaSpread.of(current, racks, replication);
+        SortedMap<TopicPartition, List<Integer>> proposed = EvenReplicaPlanner.of(current, racks, replication);
         proposed.replaceAll((partition, replicas) -> List.copyOf(replicas));
         return new ReassignmentPlan(
                 Collections.unmodifiableSortedMap(new TreeMap<>(current)), Collections.unmodifiableSortedMap(proposed));

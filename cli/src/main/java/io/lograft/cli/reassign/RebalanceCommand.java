@@ -1,12 +1,12 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.cli.ByteRate;
+import io.lograft.cli.ByteRateConverter;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.Table;
-import io.lograft.cli.planning.CommandPlans;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.TextTable;
+import io.lograft.cli.planning.ClientSideBalancePlanner;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
             "If this command ends early, the moves continue: partition reassign status shows them."
         },
         footer = {"", "Example:", "  lograft cluster rebalance --dry-run"})
-public final class RebalanceCommand extends ReassignVerb {
+public final class RebalanceCommand extends ReplicaMoveSubcommand {
     /** The copy rate for a cluster that has no balance.copy.bytes.per.second yet. */
     private static final long COPY_BYTES_PER_SECOND = 50_000_000;
 
@@ -46,23 +46,24 @@ public final class RebalanceCommand extends ReassignVerb {
 
     @Option(
             names = "--throttle",
-            converter = ByteRate.class,
+            converter = ByteRateConverter.class,
             paramLabel = "BYTES_PER_SECOND",
             description = "The total rate at which each leader sends to new replicas. Default: the rate at which"
                     + " clients write to those partitions, plus balance.copy.bytes.per.second.")
     private Long throttle;
 
     /** A partition with the load that its leader reports. */
-    private record Loaded(TopicPartition name, List<Integer> replicas, Operations.Load load) {}
+    private record LoadedPartition(TopicPartition name, List<Integer> replicas, Operations.Load load) {}
 
     /** The replicas, leaderships and load of a broker. */
-    private record Holding(int replicas, int leaders, Operations.Load load) {
-        static Holding of(int broker, List<Loaded> parts, Map<TopicPartition, List<Integer>> targets) {
-            Holding sum = new Holding(0, 0, Operations.Load.NONE);
-            for (Loaded part : parts) {
+    private record BrokerTotals(int replicas, int leaders, Operations.Load load) {
+        static BrokerTotals of(int broker, List<LoadedPartition> parts, Map<TopicPartition, List<Integer>> targets) {
+            BrokerTotals sum = new BrokerTotals(0, 0, Operations.Load.NONE);
+            for (LoadedPartition part : parts) {
                 int place = targets.getOrDefault(part.name(), part.replicas()).indexOf(broker);
                 if (place >= 0) {
-                    sum = new Holding(sum.replicas + 1, sum.leaders + (place == 0 ? 1 : 0), sum.load.plus(part.load()));
+                    sum = new BrokerTotals(
+                            sum.replicas + 1, sum.leaders + (place == 0 ? 1 : 0), sum.load.plus(part.load()));
                 }
             }
             return sum;
@@ -85,21 +86,21 @@ public final class RebalanceCommand extends ReassignVerb {
     private record Share(int replicas, int leaders, long bytes, long writtenBytesPerSecond) {}
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         long asked = throttle(throttle);
         Admin admin = cluster.admin();
         ClusterDescription described = admin.describeCluster();
         Set<Integer> live = live(described);
         Operations.ClusterLoad load = admin.operations().load();
-        List<TopicDescription> topics = Moves.topics(admin);
-        List<Loaded> parts = parts(topics, load, live);
+        List<TopicDescription> topics = ReassignmentLister.topics(admin);
+        List<LoadedPartition> parts = parts(topics, load, live);
         boolean asksController = Feature.HEALING.isSupportedAt(described.metadataVersion());
         Map<TopicPartition, List<Integer>> targets;
         if (asksController) {
             targets =
                     isDryRun ? admin.balance().planRebalance() : admin.balance().rebalance(asked);
         } else {
-            targets = CommandPlans.rebalance(described, topics, load);
+            targets = ClientSideBalancePlanner.rebalance(described, topics, load);
         }
         Operations.Load copied = parts.stream()
                 .flatMap(part -> targets.getOrDefault(part.name(), List.of()).stream()
@@ -115,10 +116,10 @@ public final class RebalanceCommand extends ReassignVerb {
         List<BrokerChange> brokers = live.stream()
                 .map(id -> new BrokerChange(
                         id,
-                        Holding.of(id, parts, Map.of()).json(),
-                        Holding.of(id, parts, targets).json()))
+                        BrokerTotals.of(id, parts, Map.of()).json(),
+                        BrokerTotals.of(id, parts, targets).json()))
                 .toList();
-        context.print(Result.of(
+        context.print(CommandResult.of(
                 new Rebalance(isDryRun, copied.sizeBytes(), limit, brokers, ReassignmentFile.json(targets)), out -> {
                     print(out, live, parts, targets);
                     out.println(
@@ -138,13 +139,13 @@ public final class RebalanceCommand extends ReassignVerb {
             context.out().flush();
             if (!asksController) {
                 ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(limit);
-                ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options.validateOnly()), false);
-                ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options), true);
+                ReassignExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options.validateOnly()), false);
+                ReassignExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options), true);
             }
-            ExecuteCommand.await(context, cluster, targets);
+            ReassignExecuteCommand.await(context, cluster, targets);
             context.err().println("done; preferred leaders take over within the next minutes");
         }
-        return Result.NONE;
+        return CommandResult.NONE;
     }
 
     private static Set<Integer> live(ClusterDescription cluster) {
@@ -158,14 +159,14 @@ public final class RebalanceCommand extends ReassignVerb {
      * Returns all partitions with their load. Throws if a partition is moving or a broker is unavailable, because the
      * plan would soon be wrong.
      */
-    private static List<Loaded> parts(
+    private static List<LoadedPartition> parts(
             List<TopicDescription> topics, Operations.ClusterLoad load, Set<Integer> brokers) {
         if (!load.silentBrokers().isEmpty()) {
             throw new CliFailure(
                     "UNAVAILABLE",
-                    "broker " + Table.numbers(load.silentBrokers()) + " did not report its load; try again");
+                    "broker " + TextTable.numbers(load.silentBrokers()) + " did not report its load; try again");
         }
-        List<Loaded> parts = new ArrayList<>();
+        List<LoadedPartition> parts = new ArrayList<>();
         for (TopicDescription topic : topics) {
             for (TopicDescription.Partition partition : topic.partitions()) {
                 TopicPartition name = new TopicPartition(topic.name(), partition.number());
@@ -183,7 +184,7 @@ public final class RebalanceCommand extends ReassignVerb {
                                     + ", which is down or drained: start it, or lograft broker decommission "
                                     + away.get(0));
                 }
-                parts.add(new Loaded(
+                parts.add(new LoadedPartition(
                         name, partition.replicas(), load.partitions().getOrDefault(name, Operations.Load.NONE)));
             }
         }
@@ -191,25 +192,28 @@ public final class RebalanceCommand extends ReassignVerb {
     }
 
     private static void print(
-            ResultStream out, Set<Integer> brokers, List<Loaded> parts, Map<TopicPartition, List<Integer>> targets) {
+            CommandOutputStream out,
+            Set<Integer> brokers,
+            List<LoadedPartition> parts,
+            Map<TopicPartition, List<Integer>> targets) {
         if (!targets.isEmpty()) {
-            Table moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "MB");
+            TextTable moves = new TextTable("TOPIC", "PARTITION", "FROM", "TO", "MB");
             parts.stream()
                     .filter(part -> targets.containsKey(part.name()))
-                    .sorted(Comparator.comparing(Loaded::name))
+                    .sorted(Comparator.comparing(LoadedPartition::name))
                     .forEach(part -> moves.row(
                             part.name().topic(),
                             part.name().partition(),
-                            Table.numbers(part.replicas()),
-                            Table.numbers(targets.get(part.name())),
+                            TextTable.numbers(part.replicas()),
+                            TextTable.numbers(targets.get(part.name())),
                             megabytes((double) part.load().sizeBytes())));
             out.print(moves);
             out.println();
         }
-        Table table = new Table("BROKER", "REPLICAS", "LEADERS", "MB", "WRITTEN-MB/S");
+        TextTable table = new TextTable("BROKER", "REPLICAS", "LEADERS", "MB", "WRITTEN-MB/S");
         for (int broker : brokers) {
-            Holding before = Holding.of(broker, parts, Map.of());
-            Holding after = Holding.of(broker, parts, targets);
+            BrokerTotals before = BrokerTotals.of(broker, parts, Map.of());
+            BrokerTotals after = BrokerTotals.of(broker, parts, targets);
             table.row(
                     broker,
                     before.replicas() + " -> " + after.replicas(),

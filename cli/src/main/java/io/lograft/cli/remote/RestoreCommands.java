@@ -1,13 +1,13 @@
 package io.lograft.cli.remote;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.RiskWords;
+import io.lograft.broker.report.RestoreRiskFormatter;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.Table;
-import io.lograft.cli.TimeSpan;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.DurationConverter;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.client.RestoreAdmin.BackupContents;
@@ -33,7 +33,10 @@ public final class RestoreCommands {
             "from metadata version 7 on, new records follow a gap of offsets, so that no lost record's offset is used again";
 
     private record TopicOutcome(
-            @Json.Flat TopicRow topic, List<RiskWords.Risk> groupsAtRisk, List<String> notes, boolean complete) {}
+            @Json.Flat TopicRow topic,
+            List<RestoreRiskFormatter.Risk> groupsAtRisk,
+            List<String> notes,
+            boolean complete) {}
 
     private record ClusterOutcome(
             boolean executed,
@@ -41,7 +44,7 @@ public final class RestoreCommands {
             boolean takenOver,
             Optional<Backup> backup,
             List<String> notes,
-            List<RiskWords.Risk> groupsAtRisk) {}
+            List<RestoreRiskFormatter.Risk> groupsAtRisk) {}
 
     private record Backup(
             Instant metadataSavedMs,
@@ -67,7 +70,7 @@ public final class RestoreCommands {
     private RestoreCommands() {}
 
     /** The superclass of the commands that select one deleted topic. */
-    abstract static class DeletedTopicVerb extends ClusterVerb {
+    abstract static class DeletedTopicCommand extends ConnectedCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         String name;
 
@@ -87,12 +90,12 @@ public final class RestoreCommands {
             name = "purge",
             description = "Give a deleted topic up for good, and free its room on the brokers and in remote storage.",
             footer = {"", "Example:", "  lograft topic purge orders"})
-    public static final class PurgeTopic extends DeletedTopicVerb {
+    public static final class PurgeTopic extends DeletedTopicCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().restores().purgeTopic(name, id());
             record Purged(String purged) {}
-            return Result.of(new Purged(name), "purged the deleted topic " + name);
+            return CommandResult.of(new Purged(name), "purged the deleted topic " + name);
         }
     }
 
@@ -110,7 +113,7 @@ public final class RestoreCommands {
                 "  lograft topic restore orders",
                 "  lograft topic restore orders --as orders-before"
             })
-    public static final class RestoreTopic extends DeletedTopicVerb {
+    public static final class RestoreTopic extends DeletedTopicCommand {
 
         @Option(
                 names = "--as",
@@ -119,14 +122,14 @@ public final class RestoreCommands {
         private String newName;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
 
             RestoreAdmin.RestoredTopicReport report =
                     cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
             RestoredTopic topic = report.topic();
             TopicOutcome json = new TopicOutcome(
-                    json(topic), RiskWords.json(report.groupsAtRisk()), report.notes(), report.isComplete());
-            return Result.of(json, out -> {
+                    json(topic), RestoreRiskFormatter.json(report.groupsAtRisk()), report.notes(), report.isComplete());
+            return CommandResult.of(json, out -> {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 if (report.isComplete()) {
                     out.println("all records are back, and its groups and queues continue where they were");
@@ -142,7 +145,7 @@ public final class RestoreCommands {
                 if (!report.isComplete()) {
                     out.println("note: " + SKIPPED_OFFSETS);
                 }
-                RiskWords.lines(report.groupsAtRisk()).forEach(out::println);
+                RestoreRiskFormatter.lines(report.groupsAtRisk()).forEach(out::println);
             });
         }
     }
@@ -158,27 +161,29 @@ public final class RestoreCommands {
                 "Example:",
                 "  lograft cluster backup"
             })
-    public static final class BackUpCluster extends ClusterVerb {
+    public static final class BackUpCluster extends ConnectedCommand {
         @Option(
                 names = "--wait",
                 paramLabel = "TIME",
-                converter = TimeSpan.class,
+                converter = DurationConverter.class,
                 description = "Fail after this long, and say what the point waits for. At most 1h. Default: 5m.")
         private Duration wait = Duration.ofMinutes(5);
 
         private record TakenPoint(Instant timeMs, int groupCount, int queueCount, List<String> topicsWithoutUploads) {}
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             RestoreAdmin.SavedPoint point = cluster.admin().restores().takeRestorePoint(wait);
             List<String> without = point.topicsWithoutUploads();
-            return Result.of(new TakenPoint(point.time(), point.groupCount(), point.queueCount(), without), out -> {
-                out.println("saved the restore point of " + point.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
-                        + Amount.of(point.groupCount(), "group") + " and " + Amount.of(point.queueCount(), "queue"));
-                if (!without.isEmpty()) {
-                    out.println("note: these topics upload no records: " + Amount.some(without));
-                }
-            });
+            return CommandResult.of(
+                    new TakenPoint(point.time(), point.groupCount(), point.queueCount(), without), out -> {
+                        out.println("saved the restore point of " + point.time().truncatedTo(ChronoUnit.SECONDS)
+                                + ", with " + Amount.of(point.groupCount(), "group") + " and "
+                                + Amount.of(point.queueCount(), "queue"));
+                        if (!without.isEmpty()) {
+                            out.println("note: these topics upload no records: " + Amount.some(without));
+                        }
+                    });
         }
     }
 
@@ -195,7 +200,7 @@ public final class RestoreCommands {
                 "  lograft cluster restore --from s3://backups/shop",
                 "  lograft cluster restore --from s3://backups/shop --execute"
             })
-    public static final class RestoreCluster extends ClusterVerb {
+    public static final class RestoreCluster extends ConnectedCommand {
         @Option(
                 names = "--from",
                 required = true,
@@ -214,7 +219,7 @@ public final class RestoreCommands {
         private boolean takesOver;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             RestoreAdmin restores = cluster.admin().restores();
             RestoredCluster restored = isMeant
                     ? restores.restoreCluster(
@@ -226,12 +231,12 @@ public final class RestoreCommands {
                     restored.isTakenOver(),
                     restored.contents().map(RestoreCommands::json),
                     restored.notes(),
-                    RiskWords.json(restored.groupsAtRisk()));
-            return Result.of(json, out -> {
+                    RestoreRiskFormatter.json(restored.groupsAtRisk()));
+            return CommandResult.of(json, out -> {
                 restored.contents().ifPresent(contents -> print(restored.sourceClusterId(), contents, out));
                 restored.notes().forEach(note -> out.println("note: " + note));
                 restored.contents().ifPresent(contents -> out.println("note: " + SKIPPED_OFFSETS));
-                RiskWords.lines(restored.groupsAtRisk()).forEach(out::println);
+                RestoreRiskFormatter.lines(restored.groupsAtRisk()).forEach(out::println);
                 out.println(outcome(restored));
             });
         }
@@ -261,7 +266,7 @@ public final class RestoreCommands {
                 contents.schemaCount());
     }
 
-    private static void print(String source, BackupContents contents, ResultStream out) {
+    private static void print(String source, BackupContents contents, CommandOutputStream out) {
         out.println("backup of cluster " + source);
         out.println("metadata, saved " + ago(contents.metadataSaved()) + ": "
                 + Amount.of(contents.topics().size(), "topic") + ", "
@@ -284,8 +289,9 @@ public final class RestoreCommands {
         }
     }
 
-    private static Table table(List<RestoredTopic> topics) {
-        Table table = new Table("TOPIC", "PARTITIONS", "EMPTY", "REPLICAS", "BYTES", "OLDEST-END", "NEWEST-END");
+    private static TextTable table(List<RestoredTopic> topics) {
+        TextTable table =
+                new TextTable("TOPIC", "PARTITIONS", "EMPTY", "REPLICAS", "BYTES", "OLDEST-END", "NEWEST-END");
         topics.forEach(topic -> table.row(
                 topic.name(),
                 topic.partitionCount(),

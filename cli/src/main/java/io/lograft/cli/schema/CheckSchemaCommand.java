@@ -1,10 +1,10 @@
 package io.lograft.cli.schema;
 
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.SchemaAdmin;
 import java.io.IOException;
@@ -24,15 +24,15 @@ import picocli.CommandLine.Option;
             "The exit status is 1 if the schema is invalid or incompatible."
         },
         footer = {"", "Example:", "  lograft schema check orders-value order.avsc"})
-final class CheckSchemaCommand extends ClusterVerb {
+final class CheckSchemaCommand extends ConnectedCommand {
     private record Checked(String subject, boolean compatible, List<String> reasons, List<String> warnings) {}
 
     @Mixin
-    private SchemaFile schema;
+    private SchemaFileOptions schema;
 
     @Option(
             names = "--schema-version",
-            converter = VersionNumber.class,
+            converter = SchemaVersionConverter.class,
             paramLabel = "N",
             description = "Compare with this version. Default: those that the subject's compatibility level names.")
     private int version;
@@ -44,26 +44,29 @@ final class CheckSchemaCommand extends ClusterVerb {
     private String topic;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws IOException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
         String subject = schema.subject();
         if (topic != null && version != 0) {
             throw new CliFailure(CliFailure.USAGE, "give either --topic or --schema-version");
         }
         SchemaAdmin schemas = cluster.admin().schemas();
-        SchemaAdmin.Compatibility verdict = topic == null
+        SchemaAdmin.Compatibility compatibility = topic == null
                 ? schemas.check(subject, schema.read(), version)
                 : schemas.checkAgainstTopic(subject, schema.read(), topic);
         String other = topic == null ? subject : "the records of " + topic;
-        Checked checked = new Checked(subject, verdict.isCompatible(), verdict.reasons(), verdict.warnings());
-        return Result.of(checked, out -> {
-                    verdict.reasons().forEach(reason -> out.println(TerminalText.escapeLine(reason)));
-                    verdict.warnings().forEach(warning -> out.println("warning: " + TerminalText.escapeLine(warning)));
-                    if (verdict.isCompatible()) {
+        Checked checked =
+                new Checked(subject, compatibility.isCompatible(), compatibility.reasons(), compatibility.warnings());
+        return CommandResult.of(checked, out -> {
+                    compatibility.reasons().forEach(reason -> out.println(TerminalEscaper.escapeLine(reason)));
+                    compatibility
+                            .warnings()
+                            .forEach(warning -> out.println("warning: " + TerminalEscaper.escapeLine(warning)));
+                    if (compatibility.isCompatible()) {
                         out.println("the schema is compatible with " + other);
                     }
                 })
                 .then(() -> {
-                    if (!verdict.isCompatible()) {
+                    if (!compatibility.isCompatible()) {
                         throw new CliFailure("INCOMPATIBLE_SCHEMA", "the schema is incompatible with " + other);
                     }
                 });

@@ -2,8 +2,8 @@ package io.lograft.cli.schema;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.SchemaAdmin;
 import io.lograft.model.Amount;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "A softly deleted schema is still served by its id, so its records stay readable."
         },
         footer = {"", "Example:", "  lograft schema delete orders-value --schema-version 2"})
-final class DeleteSchemaCommand extends ClusterVerb {
+final class DeleteSchemaCommand extends ConnectedCommand {
     private record Deleted(String subject, List<Integer> versions, boolean permanent) {}
 
     @Parameters(paramLabel = "SUBJECT", description = "The subject.")
@@ -28,7 +28,7 @@ final class DeleteSchemaCommand extends ClusterVerb {
 
     @Option(
             names = "--schema-version",
-            converter = VersionNumber.class,
+            converter = SchemaVersionConverter.class,
             paramLabel = "N",
             description = "Only this version, or latest. Default: all.")
     private Integer version;
@@ -40,7 +40,7 @@ final class DeleteSchemaCommand extends ClusterVerb {
     private boolean isForced;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         if (isForced && !isPermanent) {
             throw new CliFailure(CliFailure.USAGE, "--force is only used with --permanent");
         }
@@ -51,7 +51,7 @@ final class DeleteSchemaCommand extends ClusterVerb {
         List<Integer> versions = version == null
                 ? schemas.deleteSubject(subject, deletion)
                 : List.of(schemas.deleteVersion(subject, version, deletion));
-        return Result.of(
+        return CommandResult.of(
                 new Deleted(subject, versions, isPermanent),
                 "deleted " + (versions.isEmpty() ? "all versions" : Amount.of(versions.size(), "version")) + " of "
                         + subject + (isPermanent ? " permanently" : " softly"));

@@ -1,15 +1,15 @@
 package io.lograft.cli.schema;
 
-import io.lograft.broker.app.schema.HttpRegistry;
-import io.lograft.broker.app.schema.RegistryAddress;
-import io.lograft.broker.schema.copy.ForeignRegistry;
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.app.schema.SchemaRegistryUrl;
+import io.lograft.broker.schema.copy.ExternalSchemaRegistryReader;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Patience;
-import io.lograft.cli.Result;
-import io.lograft.cli.TimeSpan;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.Deadline;
+import io.lograft.cli.DurationConverter;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.SchemaAdmin;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
             "It deletes nothing, and can be repeated. It stops if an id has another schema here."
         },
         footer = {"", "Example:", "  lograft schema import --from http://registry:8081"})
-final class ImportSchemasCommand extends ClusterVerb {
+final class ImportSchemasCommand extends ConnectedCommand {
     private record Imported(long subjects, int versions, int changed, List<String> notes) {}
 
     @Option(
@@ -69,13 +69,13 @@ final class ImportSchemasCommand extends ClusterVerb {
 
     @Option(
             names = "--interval",
-            converter = TimeSpan.class,
+            converter = DurationConverter.class,
             paramLabel = "TIME",
             description = "With --follow, the pause between two readings. Default: 5s.")
     private Duration interval = Duration.ofSeconds(5);
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
         if (logDirectory == null ? urls == null : urls != null || securityDirectory != null || isFollowing) {
             throw wrongUsage("give --from, or give --from-logs without --from-security and --follow");
         }
@@ -84,11 +84,11 @@ final class ImportSchemasCommand extends ClusterVerb {
         }
         SchemaAdmin schemas = cluster.admin().schemas();
         if (logDirectory != null) {
-            return shown(store(RegistryLogFiles.read(logDirectory, isIncomplete), schemas));
+            return shown(store(SchemaRegistryLogReader.read(logDirectory, isIncomplete), schemas));
         }
-        ForeignRegistry source = new ForeignRegistry(registry());
+        ExternalSchemaRegistryReader source = new ExternalSchemaRegistryReader(registry());
         try {
-            Result first = shown(copy(source, schemas));
+            CommandResult first = shown(copy(source, schemas));
             if (!isFollowing) {
                 return first;
             }
@@ -97,22 +97,24 @@ final class ImportSchemasCommand extends ClusterVerb {
             throw new CliFailure("UNAVAILABLE", failed.getMessage());
         }
         follow(context, source, schemas);
-        return Result.NONE;
+        return CommandResult.NONE;
     }
 
-    private HttpRegistry registry() {
+    private SchemaRegistryHttpClient registry() {
         try {
-            return new HttpRegistry(RegistryAddress.parseAll(urls), Optional.ofNullable(securityDirectory));
+            return new SchemaRegistryHttpClient(
+                    SchemaRegistryUrl.parseAll(urls), Optional.ofNullable(securityDirectory));
         } catch (IllegalArgumentException wrong) {
             throw wrongUsage("--from: " + wrong.getMessage());
         }
     }
 
     /** Keeps copying new schemas. It retries through an outage of either side, and reports each outage once. */
-    private void follow(CliContext context, ForeignRegistry source, SchemaAdmin schemas) throws InterruptedException {
-        Patience patience = Patience.unlimited();
+    private void follow(CliContext context, ExternalSchemaRegistryReader source, SchemaAdmin schemas)
+            throws InterruptedException {
+        Deadline deadline = Deadline.unlimited();
         boolean wasAnswered = true;
-        while (context.out().deliver() && patience.pause(interval.toMillis())) {
+        while (context.out().flushChecked() && deadline.sleep(interval.toMillis())) {
             try {
                 Imported imported = copy(source, schemas);
                 if (imported.changed() > 0) {
@@ -132,30 +134,30 @@ final class ImportSchemasCommand extends ClusterVerb {
         }
     }
 
-    private static Imported copy(ForeignRegistry source, SchemaAdmin schemas) throws IOException {
-        ForeignRegistry.Reading reading = source.read();
-        Imported imported = store(reading, schemas);
-        source.stored(reading);
+    private static Imported copy(ExternalSchemaRegistryReader source, SchemaAdmin schemas) throws IOException {
+        ExternalSchemaRegistryReader.Snapshot snapshot = source.read();
+        Imported imported = store(snapshot, schemas);
+        source.markImported(snapshot);
         return imported;
     }
 
-    private static Imported store(ForeignRegistry.Reading reading, SchemaAdmin schemas) {
-        SchemaTransfer.Outcome outcome = schemas.importAll(reading.transfer());
-        List<SchemaVersion> versions = reading.transfer().versions();
+    private static Imported store(ExternalSchemaRegistryReader.Snapshot snapshot, SchemaAdmin schemas) {
+        SchemaTransfer.Outcome outcome = schemas.importAll(snapshot.transfer());
+        List<SchemaVersion> versions = snapshot.transfer().versions();
         return new Imported(
                 versions.stream().map(SchemaVersion::subject).distinct().count(),
                 versions.size(),
                 outcome.changedCount(),
-                Stream.concat(reading.notes().stream(), outcome.notes().stream())
+                Stream.concat(snapshot.notes().stream(), outcome.notes().stream())
                         .toList());
     }
 
-    private static Result shown(Imported imported) {
-        return Result.of(imported, out -> {
+    private static CommandResult shown(Imported imported) {
+        return CommandResult.of(imported, out -> {
             out.println("the source has " + Amount.of(imported.versions(), "version") + " of "
                     + Amount.of(imported.subjects(), "subject") + "; made " + Amount.of(imported.changed(), "change")
                     + " here");
-            imported.notes().forEach(note -> out.println("note: " + TerminalText.escapeLine(note)));
+            imported.notes().forEach(note -> out.println("note: " + TerminalEscaper.escapeLine(note)));
         });
     }
 }

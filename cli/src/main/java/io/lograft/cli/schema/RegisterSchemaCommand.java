@@ -1,8 +1,8 @@
 package io.lograft.cli.schema;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.model.SchemaVersion;
 import java.io.IOException;
@@ -19,15 +19,15 @@ import picocli.CommandLine.Mixin;
             "  lograft schema register orders-value order.avsc",
             "  lograft schema register orders-value order.proto --reference money.proto=money"
         })
-final class RegisterSchemaCommand extends ClusterVerb {
+final class RegisterSchemaCommand extends ConnectedCommand {
     @Mixin
-    private SchemaFile schema;
+    private SchemaFileOptions schema;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws IOException {
+    protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
         SchemaVersion added = cluster.admin().schemas().register(schema.subject(), schema.read());
-        return Result.of(
-                SchemaListings.VersionRow.of(added),
+        return CommandResult.of(
+                SchemaListCommands.VersionRow.of(added),
                 "the schema is version " + added.version() + " of " + added.subject() + ", with the id " + added.id());
     }
 }

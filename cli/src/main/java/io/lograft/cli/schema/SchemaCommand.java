@@ -1,6 +1,6 @@
 package io.lograft.cli.schema;
 
-import io.lograft.cli.NounCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import picocli.CommandLine.Command;
 
 /** {@code schema …}: the CLI commands for the built-in schema registry. */
@@ -8,12 +8,12 @@ import picocli.CommandLine.Command;
         name = "schema",
         description = "Register and inspect the schemas of records, in Avro, Protobuf and JSON Schema.",
         subcommands = {
-            SchemaListings.ListSubjects.class,
-            SchemaListings.DescribeSchema.class,
+            SchemaListCommands.ListSubjects.class,
+            SchemaListCommands.DescribeSchema.class,
             RegisterSchemaCommand.class,
             CheckSchemaCommand.class,
             SchemaConfigCommand.class,
             DeleteSchemaCommand.class,
             ImportSchemasCommand.class
         })
-public final class SchemaCommand extends NounCommand {}
+public final class SchemaCommand extends ParentOnlyCommand {}

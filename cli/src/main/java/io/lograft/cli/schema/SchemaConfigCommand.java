@@ -1,9 +1,9 @@
 package io.lograft.cli.schema;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.SchemaAdmin;
 import java.util.List;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "  lograft schema config",
             "  lograft schema config orders-value --compatibility FULL_TRANSITIVE"
         })
-final class SchemaConfigCommand extends ClusterVerb {
+final class SchemaConfigCommand extends ConnectedCommand {
     private record Shown(String subject, Map<String, String> own, Map<String, String> effective) {}
 
     @Parameters(
@@ -55,7 +55,7 @@ final class SchemaConfigCommand extends ClusterVerb {
     private boolean isForced;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         SchemaAdmin schemas = cluster.admin().schemas();
         Map<String, String> changes = new TreeMap<>(others);
         Optional.ofNullable(level).ifPresent(given -> changes.put("compatibility", given));
@@ -68,9 +68,9 @@ final class SchemaConfigCommand extends ClusterVerb {
         }
         SchemaAdmin.Config config = schemas.config(subject);
         Shown shown = new Shown(subject, new TreeMap<>(config.own()), new TreeMap<>(config.effective()));
-        Table table = new Table("SETTING", "VALUE", "SOURCE");
+        TextTable table = new TextTable("SETTING", "VALUE", "SOURCE");
         shown.effective()
                 .forEach((key, value) -> table.row(key, value, shown.own().containsKey(key) ? "set" : "inherited"));
-        return Result.of(shown, table);
+        return CommandResult.of(shown, table);
     }
 }

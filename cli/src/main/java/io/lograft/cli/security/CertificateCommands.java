@@ -49,9 +49,9 @@ public final class CertificateCommands {
             name = "init",
             description = "Create a CA, and the certificates and settings of brokers and of the user admin.",
             footer = {"", "Example:", "  lograft security init --brokers 1@host1,2@host2,3@host3"})
-    static final class Init extends SecurityVerb {
+    static final class Init extends SecuritySubcommand {
         @Mixin
-        private IssueOptions issue;
+        private CertificateIssueOptions issue;
 
         @Option(
                 names = "--brokers",
@@ -64,18 +64,18 @@ public final class CertificateCommands {
 
         @Override
         void run(CliContext context) throws IOException {
-            SecurityDirectory directory = issue.directory(context);
+            CertificateAuthorityDirectory directory = issue.directory(context);
             Map<Integer, List<String>> hosts = hostsByBroker(brokers);
-            directory.create(hosts, issue.validity().orElse(SecurityDirectory.LIFE));
+            directory.create(hosts, issue.validity().orElse(CertificateAuthorityDirectory.VALIDITY));
             Path root = directory.root().toAbsolutePath().normalize();
-            tell(
+            report(
                     "written",
                     Stream.concat(
                                     Stream.of(directory.root()),
                                     hosts.keySet().stream().map(directory::broker))
                             .toList(),
                     "Give each broker its own directory, and set security.dir to it. Do not copy ca.key to the brokers.",
-                    "For Kafka clients: " + root.resolve(HolderFiles.KAFKA_SETTINGS),
+                    "For Kafka clients: " + root.resolve(CredentialFiles.KAFKA_SETTINGS),
                     "For the next commands: export " + Credentials.VARIABLE + "=" + root);
         }
     }
@@ -85,9 +85,9 @@ public final class CertificateCommands {
             description =
                     "Issue a certificate for a new broker, or for an existing broker whose hosts have" + " changed.",
             footer = {"", "Example:", "  lograft security add-broker 4@host4"})
-    static final class AddBroker extends SecurityVerb {
+    static final class AddBroker extends SecuritySubcommand {
         @Mixin
-        private IssueOptions issue;
+        private CertificateIssueOptions issue;
 
         @Parameters(
                 paramLabel = "ID@HOST",
@@ -98,13 +98,15 @@ public final class CertificateCommands {
 
         @Override
         void run(CliContext context) throws IOException {
-            SecurityDirectory directory = issue.directory(context);
+            CertificateAuthorityDirectory directory = issue.directory(context);
             Map<Integer, List<String>> hosts = hostsByBroker(brokers);
             for (Map.Entry<Integer, List<String>> broker : hosts.entrySet()) {
                 directory.addBroker(
-                        broker.getKey(), broker.getValue(), issue.validity().orElse(SecurityDirectory.LIFE));
+                        broker.getKey(),
+                        broker.getValue(),
+                        issue.validity().orElse(CertificateAuthorityDirectory.VALIDITY));
             }
-            tell(
+            report(
                     "written",
                     hosts.keySet().stream().map(directory::broker).toList(),
                     "Give the broker its directory, and set security.dir to it.");
@@ -116,7 +118,7 @@ public final class CertificateCommands {
             description =
                     "Reissue all certificates in the directory. Brokers and the SDK reload the copied files without a restart.",
             footer = {"", "Examples:", "  lograft security renew", "  lograft security renew --ca begin"})
-    static final class Renew extends SecurityVerb {
+    static final class Renew extends SecuritySubcommand {
         private static final String COPY = "Copy the directories to their brokers and users";
 
         enum Step {
@@ -126,7 +128,7 @@ public final class CertificateCommands {
         }
 
         @Mixin
-        private IssueOptions issue;
+        private CertificateIssueOptions issue;
 
         @Option(names = "--keep-keys", description = "Sign the existing keys again.")
         private boolean keepsKeys;
@@ -139,21 +141,21 @@ public final class CertificateCommands {
 
         @Override
         void run(CliContext context) throws IOException {
-            SecurityDirectory directory = issue.directory(context);
+            CertificateAuthorityDirectory directory = issue.directory(context);
             if (step == null) {
-                tell("written", directory.renew(issue.validity(), keepsKeys), COPY + ".");
+                report("written", directory.renew(issue.validity(), keepsKeys), COPY + ".");
                 directory.authorityExpiryNotes(Instant.now()).forEach(context.err()::println);
                 return;
             }
             switch (step) {
                 case BEGIN ->
-                    tell("written", directory.addAuthority(), COPY + ", then: lograft security renew --ca switch");
+                    report("written", directory.addAuthority(), COPY + ", then: lograft security renew --ca switch");
                 case SWITCH ->
-                    tell(
+                    report(
                             "written",
                             directory.switchAuthority(issue.validity(), keepsKeys),
                             COPY + ", then: lograft security renew --ca finish");
-                case FINISH -> tell("written", directory.dropAuthority(), COPY + ".");
+                case FINISH -> report("written", directory.dropAuthority(), COPY + ".");
             }
         }
     }
@@ -164,7 +166,7 @@ public final class CertificateCommands {
                     "Show each broker's mode, when its certificate expires, and who still calls it without an identity"
                             + " or without TLS.",
             footer = {"", "Example:", "  lograft security status"})
-    static final class Status extends SecurityVerb {
+    static final class Status extends SecuritySubcommand {
         private record Protected(
                 int brokerId,
                 String mode,

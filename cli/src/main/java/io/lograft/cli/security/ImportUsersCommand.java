@@ -4,7 +4,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.StoredPassword;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
 import io.lograft.model.SettingsText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "  lograft security user import kafka_server_jaas.conf",
             "  lograft security user import compose.yaml --dry-run"
         })
-final class ImportUsersCommand extends SecurityVerb {
+final class ImportUsersCommand extends SecuritySubcommand {
     private static final int FILE_BYTES_MAX = 4 << 20;
 
     private record Skipped(String user, String reason) {}
@@ -73,7 +73,7 @@ final class ImportUsersCommand extends SecurityVerb {
                 result.added().add(user);
             }
         });
-        context.print(Result.of(result, out -> {
+        context.print(CommandResult.of(result, out -> {
             result.added().forEach(user -> out.println((isDryRun ? "would add: " : "added: ") + user));
             result.skipped().forEach(each -> out.println("skipped: " + each.user() + " " + each.reason()));
         }));
@@ -93,7 +93,7 @@ final class ImportUsersCommand extends SecurityVerb {
             if (bytes.length > FILE_BYTES_MAX) {
                 throw new IllegalArgumentException("it has more than " + FILE_BYTES_MAX + " bytes");
             }
-            return KafkaUsers.in(SettingsText.lenient(bytes));
+            return KafkaJaasUserParser.in(SettingsText.lenient(bytes));
         } catch (IllegalArgumentException unusable) {
             throw new CliFailure("INVALID_CONFIG", file + " cannot be imported: " + unusable.getMessage());
         }

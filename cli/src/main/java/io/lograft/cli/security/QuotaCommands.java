@@ -1,9 +1,9 @@
 package io.lograft.cli.security;
 
 import io.lograft.access.Quota;
-import io.lograft.broker.report.AccessJson;
+import io.lograft.broker.report.UserAclQuotaJson;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.NounCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
         name = "quota",
         description = "Slow down users or clients that take more than their share of a broker.",
         subcommands = {QuotaCommands.Put.class, QuotaCommands.Remove.class, QuotaCommands.Listing.class})
-final class QuotaCommands extends NounCommand {
-    static final class Whose {
+final class QuotaCommands extends ParentOnlyCommand {
+    static final class OwnerOptions {
         @Option(names = "--user", paramLabel = "NAME", defaultValue = "", description = "A user, or '*' for each user.")
         private String user;
 
@@ -32,7 +32,7 @@ final class QuotaCommands extends NounCommand {
             if (user.isEmpty() && clientId.isEmpty()) {
                 throw new IllegalArgumentException("give --user, --client-id or both");
             }
-            return AccessJson.quotaOwner(user, clientId);
+            return UserAclQuotaJson.quotaOwner(user, clientId);
         }
     }
 
@@ -40,9 +40,9 @@ final class QuotaCommands extends NounCommand {
             name = "set",
             description = "Set quotas. They apply per second, on each broker.",
             footer = {"", "Example:", "  lograft security quota set --user alice producer_byte_rate=1000000"})
-    static final class Put extends SecurityVerb {
+    static final class Put extends SecuritySubcommand {
         @Mixin
-        private Whose whose;
+        private OwnerOptions whose;
 
         @Parameters(
                 paramLabel = "QUOTA=NUMBER",
@@ -62,9 +62,9 @@ final class QuotaCommands extends NounCommand {
             name = "remove",
             description = "Remove quotas.",
             footer = {"", "Example:", "  lograft security quota remove --user alice producer_byte_rate"})
-    static final class Remove extends SecurityVerb {
+    static final class Remove extends SecuritySubcommand {
         @Mixin
-        private Whose whose;
+        private OwnerOptions whose;
 
         @Parameters(paramLabel = "QUOTA", arity = "1..*", description = "As for set.")
         private List<String> kinds;
@@ -83,10 +83,15 @@ final class QuotaCommands extends NounCommand {
             name = "list",
             description = "List the quotas.",
             footer = {"", "Example:", "  lograft security quota list"})
-    static final class Listing extends SecurityVerb {
+    static final class Listing extends SecuritySubcommand {
         @Override
         void run(CliContext context) {
-            list(stored(Quota.class).stream().map(AccessJson::quota).toList(), "USER", "CLIENT ID", "QUOTA", "VALUE");
+            list(
+                    stored(Quota.class).stream().map(UserAclQuotaJson::quota).toList(),
+                    "USER",
+                    "CLIENT ID",
+                    "QUOTA",
+                    "VALUE");
         }
     }
 }

@@ -3,7 +3,7 @@ package io.lograft.cli.security;
 import io.lograft.access.Names;
 import io.lograft.access.RoleMember;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.NounCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "role",
         description = "Give users a role: admin, operator, viewer, or your own role with ACLs for Role:NAME.",
         subcommands = {RoleCommands.Add.class, RoleCommands.Remove.class})
-final class RoleCommands extends NounCommand {
+final class RoleCommands extends ParentOnlyCommand {
     static final class Members {
         @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
         private String role;
@@ -33,7 +33,7 @@ final class RoleCommands extends NounCommand {
             name = "add",
             description = "Make users members of a role.",
             footer = {"", "Example:", "  lograft security role add operator alice bob"})
-    static final class Add extends SecurityVerb {
+    static final class Add extends SecuritySubcommand {
         @Mixin
         private Members members;
 
@@ -47,7 +47,7 @@ final class RoleCommands extends NounCommand {
             name = "remove",
             description = "Remove users from a role.",
             footer = {"", "Example:", "  lograft security role remove operator alice bob"})
-    static final class Remove extends SecurityVerb {
+    static final class Remove extends SecuritySubcommand {
         @Mixin
         private Members members;
 

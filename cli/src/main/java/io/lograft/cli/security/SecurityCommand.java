@@ -1,6 +1,6 @@
 package io.lograft.cli.security;
 
-import io.lograft.cli.NounCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import picocli.CommandLine.Command;
 
 /** {@code security …}: the CLI commands for certificates, users, roles, ACLs and quotas. */
@@ -13,13 +13,13 @@ import picocli.CommandLine.Command;
             CertificateCommands.Renew.class,
             CertificateCommands.Status.class,
             UserCommands.class,
-            RightCommands.Grant.class,
-            RightCommands.Revoke.class,
-            RightCommands.Listing.class,
-            RightCommands.Explain.class,
+            AclCommands.Grant.class,
+            AclCommands.Revoke.class,
+            AclCommands.Listing.class,
+            AclCommands.Explain.class,
             RoleCommands.class,
             UserCommands.Block.class,
             UserCommands.Unblock.class,
             QuotaCommands.class
         })
-public final class SecurityCommand extends NounCommand {}
+public final class SecurityCommand extends ParentOnlyCommand {}

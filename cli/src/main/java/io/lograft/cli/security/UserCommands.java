@@ -3,10 +3,10 @@ package io.lograft.cli.security;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Names;
-import io.lograft.broker.report.AccessJson;
+import io.lograft.broker.report.UserAclQuotaJson;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.NounCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.client.tls.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             UserCommands.Remove.class,
             UserCommands.Listing.class
         })
-final class UserCommands extends NounCommand {
+final class UserCommands extends ParentOnlyCommand {
     @Command(
             name = "add",
             description = {
@@ -42,12 +42,12 @@ final class UserCommands extends NounCommand {
                 "  lograft security user add billing --generate",
                 "  lograft security user add shop --certificate"
             })
-    static final class Add extends SecurityVerb {
+    static final class Add extends SecuritySubcommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
         private String name;
 
         @Mixin
-        private IssueOptions issue;
+        private CertificateIssueOptions issue;
 
         @Option(names = "--password-file", paramLabel = "FILE", description = "Its first line is the password.")
         private Path passwordFile;
@@ -82,7 +82,7 @@ final class UserCommands extends NounCommand {
             }
             String next = "To add ACLs: lograft security grant " + user + " read topic:NAME --group NAME";
             if (generates || certifies || out != null) {
-                tell(
+                report(
                         "added",
                         List.of(user),
                         "Their files, for --security and for Kafka clients: "
@@ -90,32 +90,33 @@ final class UserCommands extends NounCommand {
                         next);
             } else {
                 access().setPassword(user, password(user));
-                tell("added", List.of(user), next);
+                report("added", List.of(user), next);
             }
         }
 
-        private Path addWithFiles(String user, SecurityDirectory directory) throws IOException {
-            HolderFiles files = new HolderFiles(out != null ? out : directory.user(user));
+        private Path addWithFiles(String user, CertificateAuthorityDirectory directory) throws IOException {
+            CredentialFiles files = new CredentialFiles(out != null ? out : directory.user(user));
             if (Files.exists(files.directory().resolve("ca.key"))) {
                 throw new IllegalArgumentException(
                         files.directory() + " has the CA's key; a user needs a directory of their own");
             }
             if (certifies) {
-                files.hold(directory
+                files.writeKeyAndCertificate(directory
                         .issuer()
                         .user(
                                 user,
-                                Issuer.newKeys(),
-                                Issuer.Validity.lasting(issue.validity().orElse(SecurityDirectory.USER_LIFE))));
-                files.trust(directory.trusted());
+                                CertificateIssuer.newKeys(),
+                                CertificateIssuer.Validity.lasting(
+                                        issue.validity().orElse(CertificateAuthorityDirectory.USER_VALIDITY))));
+                files.writeTrustedAuthorities(directory.trusted());
                 // A password would take precedence over the certificate.
                 Files.deleteIfExists(files.directory().resolve(SecretFile.PASSWORD));
             } else {
                 String password = password(user);
                 // Write to the directory first, to be sure that it is writable before the old password is replaced.
-                files.trust(directory.trusted());
+                files.writeTrustedAuthorities(directory.trusted());
                 access().setPassword(user, password);
-                files.holdPassword(user, password);
+                files.writePassword(user, password);
             }
             files.writeClientSettings();
             return files.directory();
@@ -123,10 +124,10 @@ final class UserCommands extends NounCommand {
 
         private String password(String user) throws IOException {
             if (generates) {
-                return Passwords.generate();
+                return PasswordPrompt.generate();
             }
             return passwordFile == null || passwordFile.toString().equals("-")
-                    ? Passwords.ask(user)
+                    ? PasswordPrompt.prompt(user)
                     : SecretFile.read(passwordFile);
         }
     }
@@ -136,20 +137,20 @@ final class UserCommands extends NounCommand {
             description =
                     "Remove a user's password, ACLs, roles and quotas. A certificate or token stays valid until the user is blocked.",
             footer = {"", "Example:", "  lograft security user remove alice"})
-    static final class Remove extends SecurityVerb {
+    static final class Remove extends SecuritySubcommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
         private String name;
 
         @Override
         void run(CliContext context) {
-            List<AccessEntry> theirs = AccessJson.lostBy(Names.user(name), access().entries());
+            List<AccessEntry> theirs = UserAclQuotaJson.entriesRemovedWith(Names.user(name), access().entries());
             if (theirs.isEmpty()) {
                 throw new CliFailure(
                         "INVALID_REQUEST",
                         "nothing is stored that '" + name + "' could lose; see lograft security user list");
             }
             access().alter(List.of(), theirs);
-            tell("removed", theirs);
+            report("removed", theirs);
         }
     }
 
@@ -157,10 +158,10 @@ final class UserCommands extends NounCommand {
             name = "list",
             description = "List the users who have a password, a role, an ACL, a quota or a block.",
             footer = {"", "Example:", "  lograft security user list"})
-    static final class Listing extends SecurityVerb {
+    static final class Listing extends SecuritySubcommand {
         @Override
         void run(CliContext context) throws IOException {
-            list(AccessJson.users(access().entries()), "USER", "PASSWORD", "ROLES", "RULES", "BLOCKED");
+            list(UserAclQuotaJson.users(access().entries()), "USER", "PASSWORD", "ROLES", "RULES", "BLOCKED");
             noteExpiringCertificates(context);
         }
     }
@@ -169,7 +170,7 @@ final class UserCommands extends NounCommand {
             name = "block",
             description = "Block a user at once, whatever certificate, password or token they have.",
             footer = {"", "Example:", "  lograft security block alice"})
-    static final class Block extends SecurityVerb {
+    static final class Block extends SecuritySubcommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
         private String name;
 
@@ -183,7 +184,7 @@ final class UserCommands extends NounCommand {
             name = "unblock",
             description = "Unblock a user.",
             footer = {"", "Example:", "  lograft security unblock alice"})
-    static final class Unblock extends SecurityVerb {
+    static final class Unblock extends SecuritySubcommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
         private String name;
 

@@ -1,12 +1,12 @@
 package io.lograft.cli.storage;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.SicknessFindings;
+import io.lograft.broker.report.SickBrokerFindings;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.TextTable;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -37,15 +37,15 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
             List<ClusterDescription.Broker> brokers = brokers(cluster);
-            List<BrokerDirectories> answers =
-                    brokers.stream().map(one -> ask(cluster, one)).toList();
-            context.print(Result.of(answers, out -> {
-                print(out, answers);
+            List<BrokerDirectories> responses =
+                    brokers.stream().map(one -> describe(cluster, one)).toList();
+            context.print(CommandResult.of(responses, out -> {
+                print(out, responses);
                 brokers.forEach(
                         one -> one.sicknesses().forEach(sickness -> out.println("note: " + sickness.description())));
             }));
-            List<String> failures = answers.stream()
-                    .flatMap(answer -> answer.failure().stream())
+            List<String> failures = responses.stream()
+                    .flatMap(response -> response.failure().stream())
                     .toList();
             if (!failures.isEmpty()) {
                 throw new CliFailure(ErrorCode.UNAVAILABLE.name(), String.join("; ", failures));
@@ -68,9 +68,9 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
      * Describes one broker's log directories. A failure goes into the result, so that it does not hide the other
      * brokers.
      */
-    private static BrokerDirectories ask(Lograft cluster, ClusterDescription.Broker broker) {
+    private static BrokerDirectories describe(Lograft cluster, ClusterDescription.Broker broker) {
         try {
-            SicknessFindings.checkAnswers(broker);
+            SickBrokerFindings.checkResponsive(broker);
             return json(broker, cluster.admin().describeLogDirectories(broker.id()));
         } catch (LograftException failed) {
             if (failed.code().isDenial()) {
@@ -84,14 +84,15 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
         }
     }
 
-    private static void print(ResultStream out, List<BrokerDirectories> answers) {
-        Table table = new Table("BROKER", "DIRECTORY", "STATE", "REPLICAS", "BYTES", "DISK-FREE", "DISK-SIZE", "ID");
-        Table moves = new Table("BROKER", "PARTITION", "STATE", "COPIED", "BYTES", "FROM", "TO", "FAILURE");
+    private static void print(CommandOutputStream out, List<BrokerDirectories> responses) {
+        TextTable table =
+                new TextTable("BROKER", "DIRECTORY", "STATE", "REPLICAS", "BYTES", "DISK-FREE", "DISK-SIZE", "ID");
+        TextTable moves = new TextTable("BROKER", "PARTITION", "STATE", "COPIED", "BYTES", "FROM", "TO", "FAILURE");
         boolean hasMoves = false;
-        for (BrokerDirectories answer : answers) {
-            answer.directories()
+        for (BrokerDirectories response : responses) {
+            response.directories()
                     .forEach(directory -> table.row(
-                            answer.brokerId(),
+                            response.brokerId(),
                             directory.path(),
                             directory.state(),
                             directory.replicaCount(),
@@ -99,10 +100,10 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
                             known(directory.usableBytes()),
                             known(directory.totalBytes()),
                             directory.id().isEmpty() ? "-" : directory.id()));
-            hasMoves |= !answer.moves().isEmpty();
-            answer.moves()
+            hasMoves |= !response.moves().isEmpty();
+            response.moves()
                     .forEach(move -> moves.row(
-                            answer.brokerId(),
+                            response.brokerId(),
                             move.topic() + "-" + move.partition(),
                             move.state(),
                             move.copiedBytes(),
@@ -136,17 +137,17 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
             long usableBytes,
             long totalBytes) {}
 
-    private static BrokerDirectories json(ClusterDescription.Broker broker, LogDirectories answer) {
-        List<Directory> directories = answer.directories().stream()
+    private static BrokerDirectories json(ClusterDescription.Broker broker, LogDirectories response) {
+        List<Directory> directories = response.directories().stream()
                 .map(one -> new Directory(
                         one.path(),
                         one.id(),
-                        SicknessFindings.state(broker, one),
+                        SickBrokerFindings.state(broker, one),
                         one.replicaCount(),
                         one.sizeBytes(),
                         one.usableBytes(),
                         one.totalBytes()))
                 .toList();
-        return new BrokerDirectories(answer.brokerId(), directories, answer.moves(), Optional.empty());
+        return new BrokerDirectories(response.brokerId(), directories, response.moves(), Optional.empty());
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "partition",
         description = "Move replicas between brokers and log directories, and explain a partition's problems.",
-        subcommands = {ReassignCommand.class, MoveDirectoryCommand.class, ExplainPartitionCommand.class})
+        subcommands = {ReassignCommand.class, MoveReplicaLogDirCommand.class, ExplainPartitionCommand.class})
 public final class PartitionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

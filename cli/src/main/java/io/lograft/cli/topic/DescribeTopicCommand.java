@@ -3,11 +3,11 @@ package io.lograft.cli.topic;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.SettingsOutput;
-import io.lograft.cli.Table;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "  lograft topic describe orders --all-settings",
             "  lograft topic describe --under-replicated"
         })
-final class DescribeTopicCommand extends ClusterVerb {
+final class DescribeTopicCommand extends ConnectedCommand {
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "Names of topics. Default: all.")
     private List<String> names = new ArrayList<>();
 
@@ -69,7 +69,7 @@ final class DescribeTopicCommand extends ClusterVerb {
     private boolean showsAllSettings;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         if (number != null && (isAll || names.size() != 1)) {
             throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
@@ -94,8 +94,11 @@ final class DescribeTopicCommand extends ClusterVerb {
         List<TopicJson.Described> documents = topics.stream()
                 .map(topic -> json(topic, Optional.ofNullable(settings.get(topic.name()))))
                 .toList();
-        Consumer<ResultStream> text = out -> topics.forEach(topic -> print(out, topic, settings.get(topic.name())));
-        return names.size() == 1 && !isAll ? Result.of(documents.getFirst(), text) : Result.of(documents, text);
+        Consumer<CommandOutputStream> text =
+                out -> topics.forEach(topic -> print(out, topic, settings.get(topic.name())));
+        return names.size() == 1 && !isAll
+                ? CommandResult.of(documents.getFirst(), text)
+                : CommandResult.of(documents, text);
     }
 
     private List<TopicDescription.Partition> shown(TopicDescription topic) {
@@ -110,7 +113,7 @@ final class DescribeTopicCommand extends ClusterVerb {
                 .toList();
     }
 
-    private void print(ResultStream out, TopicDescription topic, List<Operations.Setting> settings) {
+    private void print(CommandOutputStream out, TopicDescription topic, List<Operations.Setting> settings) {
         out.println("topic " + topic.name() + ", id " + topic.id() + ", "
                 + Amount.of(topic.partitions().size(), "partition"));
         if (showsAllSettings) {
@@ -118,7 +121,7 @@ final class DescribeTopicCommand extends ClusterVerb {
         } else {
             new TreeMap<>(topic.configs()).forEach((key, value) -> out.println(key + "=" + value));
         }
-        Table table = new Table(
+        TextTable table = new TextTable(
                 "PARTITION",
                 "LEADER",
                 "EPOCH",
@@ -134,8 +137,8 @@ final class DescribeTopicCommand extends ClusterVerb {
                         partition.number(),
                         partition.isOffline() ? "-" : partition.leader(),
                         partition.leaderEpoch(),
-                        Table.numbers(partition.replicas()),
-                        Table.numbers(partition.isr()),
+                        TextTable.numbers(partition.replicas()),
+                        TextTable.numbers(partition.isr()),
                         cell(partition, TopicDescription.Log::logStart),
                         cell(partition, TopicDescription.Log::highWatermark),
                         cell(partition, TopicDescription.Log::logEnd),
@@ -150,8 +153,8 @@ final class DescribeTopicCommand extends ClusterVerb {
                         + cell(partition, TopicDescription.Log::lastStableOffset)));
     }
 
-    private static void printRemote(ResultStream out, List<TopicDescription.Partition> partitions) {
-        Table table = new Table("PARTITION", "LOCAL-START", "REMOTE-END", "REMOTE-BYTES");
+    private static void printRemote(CommandOutputStream out, List<TopicDescription.Partition> partitions) {
+        TextTable table = new TextTable("PARTITION", "LOCAL-START", "REMOTE-END", "REMOTE-BYTES");
         boolean hasRows = false;
         for (TopicDescription.Partition partition : partitions) {
             TopicDescription.Remote remote =

@@ -1,9 +1,9 @@
 package io.lograft.cli.topic;
 
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.Result;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.LeaderElection;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "With --unclean: elect a leader for offline partitions, even if it lacks committed records."
         },
         footer = {"", "Example:", "  lograft topic elect-leader orders:3"})
-final class ElectLeaderCommand extends ClusterVerb {
+final class ElectLeaderCommand extends ConnectedCommand {
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
     private String topic;
 
@@ -40,19 +40,19 @@ final class ElectLeaderCommand extends ClusterVerb {
     private boolean isUnclean;
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) {
+    protected CommandResult run(CliContext context, Lograft cluster) {
         List<LeaderElection> elections = cluster.admin()
                 .electLeaders(
                         topic,
                         partition == null ? List.of() : List.of(partition),
                         isUnclean ? LeaderElection.Type.UNCLEAN : LeaderElection.Type.PREFERRED);
-        Table table = new Table("PARTITION", "LEADER", "EPOCH", "ELECTION");
+        TextTable table = new TextTable("PARTITION", "LEADER", "EPOCH", "ELECTION");
         elections.forEach(election -> table.row(
                 election.partition(),
                 election.leader() < 0 ? "-" : election.leader(),
                 election.leaderEpoch(),
                 election.refusal().map(LograftException::getMessage).orElse("held")));
-        return Result.of(json(elections), table).then(() -> {
+        return CommandResult.of(json(elections), table).then(() -> {
             long held = elections.stream().filter(LeaderElection::isHeld).count();
             if (isUnclean && held > 0) {
                 context.err()

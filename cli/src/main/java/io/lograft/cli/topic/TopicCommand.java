@@ -1,14 +1,14 @@
 package io.lograft.cli.topic;
 
-import io.lograft.broker.report.QueueGroups;
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.SettingsOutput;
-import io.lograft.cli.Table;
+import io.lograft.cli.TextTable;
 import io.lograft.cli.remote.RestoreCommands;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             TopicCommand.DeleteRecords.class,
             ElectLeaderCommand.class
         })
-public final class TopicCommand extends NounCommand {
+public final class TopicCommand extends ParentOnlyCommand {
 
     /** {@code topic create}. */
     @Command(
@@ -58,7 +58,7 @@ public final class TopicCommand extends NounCommand {
                 "  lograft topic create orders --partitions 6 --replicas 3",
                 "  lograft topic create prices -c cleanup.policy=compact -c min.insync.replicas=2"
             })
-    static final class Create extends ClusterVerb {
+    static final class Create extends ConnectedCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
 
@@ -84,18 +84,18 @@ public final class TopicCommand extends NounCommand {
         private boolean isOnlyNew;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
             if (existing.isPresent()) {
-                return Result.of(
+                return CommandResult.of(
                         new TopicJson.Created(TopicJson.Listed.of(existing.get()), false),
                         "topic " + name + " exists already");
             }
-            PatientCreation creation = new PatientCreation(cluster.admin(), newTopic());
+            RetryingTopicCreator creation = new RetryingTopicCreator(cluster.admin(), newTopic());
             TopicListing created = creation.create();
             creation.awaitLeaders(created).ifPresent(doubt -> context.err().println("warning: " + doubt));
             SettingsOutput.noteSeconds(context, configs);
-            return Result.of(
+            return CommandResult.of(
                             new TopicJson.Created(TopicJson.Listed.of(created), true),
                             "created topic " + created.name() + " with "
                                     + Amount.of(created.partitionCount(), "partition") + " of "
@@ -124,13 +124,13 @@ public final class TopicCommand extends NounCommand {
             name = "list",
             description = "List all topics.",
             footer = {"", "Example:", "  lograft topic list -o json"})
-    static final class ListTopics extends ClusterVerb {
+    static final class ListTopics extends ConnectedCommand {
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             List<TopicListing> topics = cluster.admin().listTopics();
-            Table table = new Table("NAME", "PARTITIONS", "REPLICAS");
+            TextTable table = new TextTable("NAME", "PARTITIONS", "REPLICAS");
             topics.forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.replicationFactor()));
-            return Result.of(topics.stream().map(TopicJson.Listed::of).toList(), table);
+            return CommandResult.of(topics.stream().map(TopicJson.Listed::of).toList(), table);
         }
     }
 
@@ -139,19 +139,19 @@ public final class TopicCommand extends NounCommand {
             name = "violations",
             description = "List the topics that break a topic.policy.* setting. They keep working.",
             footer = {"", "Example:", "  lograft topic violations"})
-    static final class Violations extends ClusterVerb {
+    static final class Violations extends ConnectedCommand {
         private record Broken(String topic, String rule, String allowed, String found) {}
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             List<Broken> all = cluster.admin().operations().policyViolations().stream()
                     .map(one -> new Broken(one.topic(), one.rule(), one.allowed(), one.found()))
                     .toList();
-            Table table = new Table("TOPIC", "RULE", "ALLOWED", "FOUND");
+            TextTable table = new TextTable("TOPIC", "RULE", "ALLOWED", "FOUND");
             all.forEach(one -> table.row(one.topic(), one.rule(), one.allowed(), one.found()));
             return all.isEmpty()
-                    ? Result.of(all, out -> out.println("no topic breaks a policy"))
-                    : Result.of(all, table);
+                    ? CommandResult.of(all, out -> out.println("no topic breaks a policy"))
+                    : CommandResult.of(all, table);
         }
     }
 
@@ -160,7 +160,7 @@ public final class TopicCommand extends NounCommand {
             name = "alter",
             description = "Change the settings of a topic.",
             footer = {"", "Example:", "  lograft topic alter orders -c retention.ms=3d"})
-    static final class Alter extends ClusterVerb {
+    static final class Alter extends ConnectedCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
 
@@ -177,7 +177,7 @@ public final class TopicCommand extends NounCommand {
         private List<String> removed = new ArrayList<>();
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             if (configs.isEmpty() && removed.isEmpty()) {
                 throw new CliFailure(CliFailure.USAGE, "nothing to change: give -c KEY=VALUE or --remove KEY");
             }
@@ -185,9 +185,9 @@ public final class TopicCommand extends NounCommand {
             removed.stream()
                     .filter(key -> !SettingTable.ofTopics().containsKey(key))
                     .forEach(key ->
-                            context.err().println("note: topics have no setting " + TerminalText.escapeLine(key)));
+                            context.err().println("note: topics have no setting " + TerminalEscaper.escapeLine(key)));
             SettingsOutput.noteSeconds(context, configs);
-            return Result.of(TopicJson.Listed.of(topic), "changed topic " + topic.name());
+            return CommandResult.of(TopicJson.Listed.of(topic), "changed topic " + topic.name());
         }
     }
 
@@ -196,7 +196,7 @@ public final class TopicCommand extends NounCommand {
             name = "delete-records",
             description = "Delete the records of a partition below an offset. This cannot be undone.",
             footer = {"", "Example:", "  lograft topic delete-records orders:3 --before 1000"})
-    static final class DeleteRecords extends ClusterVerb {
+    static final class DeleteRecords extends ConnectedCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
 
@@ -211,10 +211,10 @@ public final class TopicCommand extends NounCommand {
         private long before;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             TopicPartition asked = CliContext.partition(name, partition);
             long logStart = cluster.admin().deleteRecords(Map.of(asked, before)).getOrDefault(asked, -1L);
-            return Result.of(
+            return CommandResult.of(
                     new TopicJson.LogStart(name, partition, logStart),
                     name + "-" + partition + " starts at offset " + logStart);
         }
@@ -225,7 +225,7 @@ public final class TopicCommand extends NounCommand {
             name = "add-partitions",
             description = "Increase the number of partitions of a topic.",
             footer = {"", "Example:", "  lograft topic add-partitions orders --to 12"})
-    static final class AddPartitions extends ClusterVerb {
+    static final class AddPartitions extends ConnectedCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
 
@@ -237,9 +237,9 @@ public final class TopicCommand extends NounCommand {
         private int count;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             TopicListing topic = cluster.admin().addPartitions(name, count);
-            return Result.of(TopicJson.Listed.of(topic), out -> {
+            return CommandResult.of(TopicJson.Listed.of(topic), out -> {
                         out.println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
                         context.err()
                                 .println(
@@ -255,7 +255,7 @@ public final class TopicCommand extends NounCommand {
          */
         private void warnOfQueues(CliContext context, Lograft cluster) {
             try {
-                QueueGroups.orderWarning(cluster.admin(), name)
+                ShareGroupChecks.orderWarning(cluster.admin(), name)
                         .ifPresent(warning -> context.err().println("warning: " + warning));
             } catch (LograftException unknown) {
                 context.err().println("note: queues were not checked for order by key: " + unknown.getMessage());
@@ -274,7 +274,7 @@ public final class TopicCommand extends NounCommand {
                 "Example:",
                 "  lograft topic delete orders"
             })
-    static final class Delete extends ClusterVerb {
+    static final class Delete extends ConnectedCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
 
@@ -282,14 +282,14 @@ public final class TopicCommand extends NounCommand {
         private boolean isOnlyExisting;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             boolean isGone = isOnlyExisting && find(cluster, name).isEmpty();
             boolean isRestorable = !isGone && isUploaded(cluster);
             if (!isGone) {
                 cluster.admin().deleteTopic(name);
             }
-            return Result.of(
-                            new Result.Deleted(isGone ? Optional.empty() : Optional.of(name)),
+            return CommandResult.of(
+                            new CommandResult.Deleted(isGone ? Optional.empty() : Optional.of(name)),
                             isGone ? "there is no topic " + name : "deleted topic " + name)
                     .then(() -> {
                         if (isRestorable) {
@@ -297,7 +297,7 @@ public final class TopicCommand extends NounCommand {
                                     .println("note: it can be restored for remote.storage.delete.delay.ms,"
                                             + " a day by default; to undo this, run: "
                                             + context.againstThisCluster(
-                                                    "lograft topic restore " + TerminalText.shellWord(name)));
+                                                    "lograft topic restore " + TerminalEscaper.shellWord(name)));
                         }
                     });
         }

@@ -2,11 +2,11 @@ package io.lograft.cli.transaction;
 
 import io.lograft.broker.report.TransactionJson;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.ClusterVerb;
-import io.lograft.cli.NounCommand;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
-import io.lograft.cli.Table;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.ParentOnlyCommand;
+import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.TransactionAdmin;
 import io.lograft.client.TransactionDescription;
@@ -27,24 +27,24 @@ import picocli.CommandLine.Parameters;
             TransactionCommand.DescribeTransaction.class,
             TransactionCommand.AbortTransaction.class
         })
-public final class TransactionCommand extends NounCommand {
+public final class TransactionCommand extends ParentOnlyCommand {
 
     /** {@code transaction list}. */
     @Command(
             name = "list",
             description = "List transactional ids, with the oldest open transaction first.",
             footer = {"", "Example:", "  lograft transaction list --open"})
-    static final class ListTransactions extends ClusterVerb {
+    static final class ListTransactions extends ConnectedCommand {
         @Option(names = "--open", description = "Only ids with a transaction that is open or still ending.")
         private boolean isOpenOnly;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             TransactionAdmin admin = cluster.admin().transactions();
             List<TransactionDescription> all =
                     TransactionJson.oldestFirst(isOpenOnly ? admin.listOpen() : admin.list());
             Instant now = Instant.now();
-            Table table = new Table(
+            TextTable table = new TextTable(
                     "TRANSACTIONAL-ID",
                     "STATE",
                     "OPEN-SECONDS",
@@ -62,7 +62,7 @@ public final class TransactionCommand extends NounCommand {
                     one.partitions().size(),
                     one.groups().size(),
                     one.coordinator()));
-            return Result.of(
+            return CommandResult.of(
                     all.stream().map(one -> TransactionJson.of(one, now)).toList(), table);
         }
     }
@@ -72,18 +72,18 @@ public final class TransactionCommand extends NounCommand {
             name = "describe",
             description = "Show a transactional id's producer, and the partitions and groups of its open transaction.",
             footer = {"", "Example:", "  lograft transaction describe billing-1"})
-    static final class DescribeTransaction extends ClusterVerb {
+    static final class DescribeTransaction extends ConnectedCommand {
         @Parameters(paramLabel = "ID", description = "The transactional id.")
         private String id;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             TransactionDescription transaction = cluster.admin().transactions().describe(id);
             Instant now = Instant.now();
-            return Result.of(TransactionJson.of(transaction, now), out -> print(out, transaction, now));
+            return CommandResult.of(TransactionJson.of(transaction, now), out -> print(out, transaction, now));
         }
 
-        private static void print(ResultStream out, TransactionDescription transaction, Instant now) {
+        private static void print(CommandOutputStream out, TransactionDescription transaction, Instant now) {
             out.println("transactional id " + transaction.transactionalId() + ": " + transaction.state()
                     + ", producer " + transaction.producerId() + ", epoch " + transaction.producerEpoch()
                     + ", timeout " + transaction.timeout().toMillis() + " ms, coordinator "
@@ -96,7 +96,7 @@ public final class TransactionCommand extends NounCommand {
             out.println("open since " + transaction.started().get().truncatedTo(ChronoUnit.SECONDS) + ", for "
                     + Amount.ofSeconds(
                             TransactionJson.age(transaction, now).orElseThrow().toSeconds()));
-            Table participants = new Table("KIND", "NAME");
+            TextTable participants = new TextTable("KIND", "NAME");
             transaction.partitions().forEach(partition -> participants.row("partition", partition));
             transaction.groups().forEach(group -> participants.row("group", group));
             out.print(participants);
@@ -111,15 +111,15 @@ public final class TransactionCommand extends NounCommand {
                 "Its records and offsets are discarded, and its producer's commit fails."
             },
             footer = {"", "Example:", "  lograft transaction abort billing-1"})
-    static final class AbortTransaction extends ClusterVerb {
+    static final class AbortTransaction extends ConnectedCommand {
         @Parameters(paramLabel = "ID", description = "The transactional id.")
         private String id;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected CommandResult run(CliContext context, Lograft cluster) {
             TransactionDescription aborted = cluster.admin().transactions().abort(id);
             record Aborted(TransactionJson.Transaction aborted) {}
-            return Result.of(
+            return CommandResult.of(
                     new Aborted(TransactionJson.of(aborted, Instant.now())),
                     "aborted the transaction of " + id + " in "
                             + Amount.of(aborted.partitions().size(), "partition") + " and "

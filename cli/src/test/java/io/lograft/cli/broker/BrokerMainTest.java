@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigLoader;
-import io.lograft.broker.app.disk.DirectoryLayout;
-import io.lograft.broker.app.disk.OwnFiles;
-import io.lograft.broker.app.disk.StartFailure;
+import io.lograft.broker.app.disk.BrokerDirectoryLayout;
+import io.lograft.broker.app.disk.FilePermissionChecker;
+import io.lograft.broker.app.disk.StartupErrorFormatter;
 import io.lograft.broker.app.member.BrokerRefusedException;
-import io.lograft.broker.app.process.ProcessMark;
+import io.lograft.broker.app.process.ProcessIdentity;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.Main;
-import io.lograft.cli.ResultStream;
 import io.lograft.model.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -113,9 +113,9 @@ class BrokerMainTest {
             }
         };
         PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
-        ResultStream out = ResultStream.to(full);
+        CommandOutputStream out = CommandOutputStream.to(full);
         int status = new BrokerMain(Map.of(), config -> () -> {}, out, print).run(List.of("start", "-V"));
-        assertThat(BrokerMain.delivered(out, status, print)).isEqualTo(1);
+        assertThat(BrokerMain.flushOutput(out, status, print)).isEqualTo(1);
         assertThat(errors()).isEqualTo("error: OUTPUT: cannot write the output: No space left on device\n");
     }
 
@@ -134,7 +134,7 @@ class BrokerMainTest {
     @ParameterizedTest
     @MethodSource("fileFailures")
     void aFileThatFailsIsNamedWithTheReason(Exception failure, String text) {
-        assertThat(StartFailure.describe(failure)).isEqualTo(text);
+        assertThat(StartupErrorFormatter.describe(failure)).isEqualTo(text);
     }
 
     static List<Arguments> fileFailures() {
@@ -190,7 +190,7 @@ class BrokerMainTest {
         Path logs = Files.createDirectories(directory.resolve("log"));
         Files.writeString(
                 logs.resolve("broker.pid"),
-                ProcessMark.of(ProcessHandle.current()).text());
+                ProcessIdentity.of(ProcessHandle.current()).text());
         try (LogDirectory running = LogDirectory.open(new NioFileStore(logs), "boot")) {
             assertThat(run(withDirectories("start"))).isEqualTo(1);
             assertThat(errors())
@@ -205,7 +205,7 @@ class BrokerMainTest {
         Path logs = Files.createDirectories(directory.resolve("log"));
         Files.writeString(
                 logs.resolve("broker.pid"),
-                ProcessMark.of(ProcessHandle.current()).text());
+                ProcessIdentity.of(ProcessHandle.current()).text());
         Files.createFile(logs.resolve(".lock"));
         assertThat(run(withDirectories("stop")))
                 .as("the process that has the original is left alone")
@@ -236,15 +236,15 @@ class BrokerMainTest {
         Files.createDirectories(directory.resolve("lost+found"));
         Path partition = Files.createDirectories(directory.resolve("orders-0"));
         List<Path> looked = new ArrayList<>();
-        new OwnFiles((file, modes) -> looked.add(file)).check(directory);
+        new FilePermissionChecker((file, modes) -> looked.add(file)).check(directory);
         assertThat(looked).containsExactly(directory, store, current);
 
-        OwnFiles.Access denied = (file, modes) -> {
+        FilePermissionChecker.Access denied = (file, modes) -> {
             if (file.equals(current) || file.equals(partition)) {
                 throw new AccessDeniedException(file.toString());
             }
         };
-        assertThatThrownBy(() -> new OwnFiles(denied).check(directory))
+        assertThatThrownBy(() -> new FilePermissionChecker(denied).check(directory))
                 .isInstanceOf(AccessDeniedException.class)
                 .hasMessage(current.toString());
     }
@@ -254,11 +254,12 @@ class BrokerMainTest {
         PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
         BrokerRefusedException refused =
                 new BrokerRefusedException(ErrorCode.DUPLICATE_BROKER_ID, "id 4 is that of a:1;\nb:1 needs another");
-        assertThat(BrokerMain.lastWords(refused, print)).isEqualTo(1);
+        assertThat(BrokerMain.reportFatalError(refused, print)).isEqualTo(1);
         assertThat(errors()).isEqualTo("error: DUPLICATE_BROKER_ID: id 4 is that of a:1; b:1 needs another\n");
 
         err.reset();
-        assertThat(BrokerMain.lastWords(new IllegalStateException("x", new AccessDeniedException("/no/file")), print))
+        assertThat(BrokerMain.reportFatalError(
+                        new IllegalStateException("x", new AccessDeniedException("/no/file")), print))
                 .isEqualTo(3);
         assertThat(errors()).isEqualTo("error: STORAGE_ERROR: this broker is exiting: permission denied: /no/file\n");
     }
@@ -276,8 +277,8 @@ class BrokerMainTest {
         assertThat(run(withDirectories("stop"))).isEqualTo(1);
         assertThat(errors()).startsWith("error: UNAVAILABLE: no broker runs with log.dirs=");
         Path logs = Files.createDirectories(directory.resolve("log"));
-        ProcessMark self = ProcessMark.of(ProcessHandle.current());
-        Files.writeString(logs.resolve("broker.pid"), new ProcessMark(self.pid(), self.startedAtMs() - 1).text());
+        ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current());
+        Files.writeString(logs.resolve("broker.pid"), new ProcessIdentity(self.pid(), self.startedAtMs() - 1).text());
         assertThat(run(withDirectories("stop")))
                 .as("another process has the number")
                 .isEqualTo(1);
@@ -289,7 +290,7 @@ class BrokerMainTest {
                 Optional.empty(),
                 Map.of(),
                 List.of("log.dirs=" + directory.resolve("a/log"), "metadata.dir=" + directory.resolve("a/meta")));
-        DirectoryLayout directories = new DirectoryLayout(config);
+        BrokerDirectoryLayout directories = new BrokerDirectoryLayout(config);
         directories.prepare();
         assertThat(directory.resolve("a/log")).isDirectory();
         assertThat(directory.resolve("a/meta")).isDirectory();

@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.cli.ResultStream;
+import io.lograft.cli.CommandOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class KafkaToolHelp {
         SortedMap<String, String> help = new TreeMap<>();
         for (String tool : KafkaTools.names()) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            KafkaTools.run(List.of(tool, "--help"), Map.of(), ResultStream.to(out), System.err);
+            KafkaTools.run(List.of(tool, "--help"), Map.of(), CommandOutputStream.to(out), System.err);
             help.put(tool + ".sh", out.toString(StandardCharsets.UTF_8).strip());
         }
         return help;

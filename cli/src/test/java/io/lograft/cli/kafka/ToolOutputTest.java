@@ -3,8 +3,8 @@ package io.lograft.cli.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.report.ClusterJson;
-import io.lograft.cli.Result;
-import io.lograft.cli.ResultStream;
+import io.lograft.cli.CommandOutputStream;
+import io.lograft.cli.CommandResult;
 import io.lograft.cli.topic.TopicJson;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -54,7 +54,10 @@ class ToolOutputTest {
         List<String> line = new java.util.ArrayList<>(List.of(tool, "--bootstrap-server", cluster.bootstrap()));
         line.addAll(Arrays.asList(arguments));
         int status = KafkaTools.run(
-                line, Map.of(), ResultStream.to(outBytes), new PrintStream(errBytes, true, StandardCharsets.UTF_8));
+                line,
+                Map.of(),
+                CommandOutputStream.to(outBytes),
+                new PrintStream(errBytes, true, StandardCharsets.UTF_8));
         out = outBytes.toString(StandardCharsets.UTF_8);
         err = errBytes.toString(StandardCharsets.UTF_8);
         return status;
@@ -62,15 +65,17 @@ class ToolOutputTest {
 
     @Test
     void aDirectoryWithoutSettingsForKafkasClientFallsBackToGrpc() {
-        ToolLine line = new ToolLine(
+        KafkaToolCommandLine line = new KafkaToolCommandLine(
                 "kafka-configs.sh",
                 Map.of("bootstrap-server", List.of(cluster.bootstrap())),
                 List.of(),
                 Map.of(),
                 List.of());
 
-        try (ToolClients clients = new ToolClients(
-                line, Map.of("LOGRAFT_SECURITY", directory.toString()), ResultStream.to(new ByteArrayOutputStream()))) {
+        try (KafkaToolClients clients = new KafkaToolClients(
+                line,
+                Map.of("LOGRAFT_SECURITY", directory.toString()),
+                CommandOutputStream.to(new ByteArrayOutputStream()))) {
             assertThat(clients.hasKafkaPort()).isFalse();
         }
     }
@@ -202,7 +207,7 @@ class ToolOutputTest {
 
     @Test
     void offsetsStandInThreeFields() {
-        Result topic = Result.onlyAsDocument(new TopicJson.Described(
+        CommandResult topic = CommandResult.onlyAsDocument(new TopicJson.Described(
                 "orders",
                 new TopicId(1, 2),
                 false,
@@ -211,9 +216,11 @@ class ToolOutputTest {
                         partition(0, Optional.of(3L), Optional.of(9L)),
                         partition(1, Optional.empty(), Optional.empty())),
                 Optional.empty()));
-        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> true), ClusterJson.Partition::highWatermark))
+        assertThat(TopicsToolFormatter.offsets(
+                        topic, Map.of("orders", number -> true), ClusterJson.Partition::highWatermark))
                 .isEqualTo("orders:0:9\norders:1:\n");
-        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> number == 0), ClusterJson.Partition::logStart))
+        assertThat(TopicsToolFormatter.offsets(
+                        topic, Map.of("orders", number -> number == 0), ClusterJson.Partition::logStart))
                 .isEqualTo("orders:0:3\n");
     }
 

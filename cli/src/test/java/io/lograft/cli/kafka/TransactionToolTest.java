@@ -2,7 +2,7 @@ package io.lograft.cli.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.ResultStream;
+import io.lograft.cli.CommandOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -47,7 +47,7 @@ final class TransactionToolTest {
         int status = KafkaTools.run(
                 List.of(("kafka-transactions.sh " + line).split(" ", -1)),
                 Map.of(),
-                ResultStream.to(OutputStream.nullOutputStream()),
+                CommandOutputStream.to(OutputStream.nullOutputStream()),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
         assertThat(status).isOne();
         assertThat(err.toString(StandardCharsets.UTF_8))
@@ -57,7 +57,7 @@ final class TransactionToolTest {
 
     @Test
     void cellsArePaddedAndEndWithATab() {
-        assertThat(TransactionShapes.listed(
+        assertThat(TransactionsToolFormatter.listed(
                                 Map.of(2, List.of(new TransactionListing("a\nb", 7, TransactionState.ONGOING))))
                         .lines())
                 .containsExactly(
@@ -75,10 +75,10 @@ final class TransactionToolTest {
                 producer(5, 10, OptionalLong.empty()));
         List<TransactionDescription> known = List.of(held(1, ORDERS), held(2, new TopicPartition("orders", 1)));
 
-        List<HangingSearch.Suspect> found = HangingSearch.unknownTo(
-                known, HangingSearch.suspects(Map.of(ORDERS, new PartitionProducerState(producers)), 100));
+        List<HangingTransactionFinder.Suspect> found = HangingTransactionFinder.unknownTo(
+                known, HangingTransactionFinder.suspects(Map.of(ORDERS, new PartitionProducerState(producers)), 100));
 
-        assertThat(TransactionShapes.hanging(found, 120_025)
+        assertThat(TransactionsToolFormatter.hanging(found, 120_025)
                         .replace(" ", "")
                         .lines()
                         .skip(1))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.TlsFiles;
 import java.io.OutputStream;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AddVotersCommandTest {
     @Test
     void theWaitOutlastsAFailedCallAndItsToken(@TempDir Path account) throws Exception {
-        SecurityDirectory files = new SecurityDirectory(account);
-        files.create(Map.of(1, List.of()), SecurityDirectory.LIFE);
+        CertificateAuthorityDirectory files = new CertificateAuthorityDirectory(account);
+        files.create(Map.of(1, List.of()), CertificateAuthorityDirectory.VALIDITY);
         Files.writeString(account.resolve("namespace"), "logs");
         Path token = Files.writeString(account.resolve("token"), "first");
         SSLContext tls = SSLContext.getInstance("TLS");

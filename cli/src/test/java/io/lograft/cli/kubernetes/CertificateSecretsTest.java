@@ -3,7 +3,7 @@ package io.lograft.cli.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ class CertificateSecretsTest {
     private static final Map<Integer, List<String>> ONE = Map.of(0, List.of("Shop-0.example", "10.0.0.1"));
 
     private final Map<String, Map<String, String>> secrets = new HashMap<>();
-    private final SecretStore store = new SecretStore() {
+    private final KubernetesSecretStore store = new KubernetesSecretStore() {
         @Override
         public Map<String, String> read(String secret) {
             return Map.copyOf(secrets.getOrDefault(secret, Map.of()));
@@ -63,7 +63,7 @@ class CertificateSecretsTest {
 
     @Test
     void certificatesAreRenewedLongBeforeTheyExpire() throws IOException {
-        Duration due = SecurityDirectory.LIFE.minus(CertificateSecrets.RENEWAL_BEFORE_EXPIRY);
+        Duration due = CertificateAuthorityDirectory.VALIDITY.minus(CertificateSecrets.RENEWAL_BEFORE_EXPIRY);
         assertThat(update(ONE, due.minusDays(1))).isEmpty();
         assertThat(update(ONE, due.plusDays(1))).containsExactly("shop-brokers", "shop-user-admin");
     }

@@ -28,7 +28,7 @@ final class RemoteStorageOptionsTest {
     }
 
     private Map<String, String> brokerConfig() {
-        return new LocalLayout(directory, new PortLayout(7400, 0), 1).config(1, Set.of());
+        return new LocalClusterLayout(directory, new LocalClusterPorts(7400, 0), 1).config(1, Set.of());
     }
 
     @Test

@@ -10,30 +10,30 @@ class AuditTest {
 
     @Test
     void denseOffsetsAreClean() {
-        OffsetAudit audit = new OffsetAudit(new long[] {5, 0});
+        OffsetContinuityVerifier audit = new OffsetContinuityVerifier(new long[] {5, 0});
         audit.read(0, 5);
         audit.read(1, 0);
         audit.read(0, 6);
 
-        assertThat(audit.leftOut()).isZero();
+        assertThat(audit.skipped()).isZero();
         assertThat(audit.repeated()).isZero();
     }
 
     @Test
     void gapsAndRepeatsAreCounted() {
-        OffsetAudit audit = new OffsetAudit(new long[] {5});
+        OffsetContinuityVerifier audit = new OffsetContinuityVerifier(new long[] {5});
         audit.read(0, 7);
         audit.read(0, 7);
         audit.read(0, 6);
         audit.read(0, 10);
 
-        assertThat(audit.leftOut()).isEqualTo(4);
+        assertThat(audit.skipped()).isEqualTo(4);
         assertThat(audit.repeated()).isEqualTo(2);
     }
 
     @Test
     void allValuesOnceAndInOrderPerPartitionAreClean() {
-        PayloadAudit audit = new PayloadAudit();
+        PerfPayloadVerifier audit = new PerfPayloadVerifier();
         audit.read(0, value(1, 1));
         audit.read(1, value(1, 0));
         audit.read(0, value(1, 2));
@@ -46,7 +46,7 @@ class AuditTest {
 
     @Test
     void eachKindOfFaultIsCounted() {
-        PayloadAudit audit = new PayloadAudit();
+        PerfPayloadVerifier audit = new PerfPayloadVerifier();
         audit.read(0, value(1, 4));
         audit.read(1, value(1, 4));
         audit.read(0, value(1, 3));

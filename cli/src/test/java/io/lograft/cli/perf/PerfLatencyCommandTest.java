@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lograft.cli.Main;
-import io.lograft.cli.Progress;
+import io.lograft.cli.ProgressPrinter;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -138,14 +138,16 @@ class PerfLatencyCommandTest {
         PrintStream progressOut = new PrintStream(progressBytes, true, StandardCharsets.UTF_8);
         try (Lograft cluster = Lograft.connect(fake.bootstrap());
                 Producer producer = cluster.producer();
-                Progress progress = Progress.ofRecords("perf latency", 1_000_000, progressOut)) {
+                ProgressPrinter progress = ProgressPrinter.ofRecords("perf latency", 1_000_000, progressOut)) {
             Consumer consumer = cluster.consumer();
-            LatencyRun run = new LatencyRun(
-                    producer, consumer, new LatencyRun.Load("orders", 16, 1_000, 0, 1_000_000, Duration.ofSeconds(30)));
+            PerfLatencyRun run = new PerfLatencyRun(
+                    producer,
+                    consumer,
+                    new PerfLatencyRun.Load("orders", 16, 1_000, 0, 1_000_000, Duration.ofSeconds(30)));
             consumer.close();
 
             assertThatThrownBy(() -> run.run(progress)).isInstanceOf(IllegalStateException.class);
-            assertThat(run.ledger().outcome().sent()).isLessThan(1_000_000);
+            assertThat(run.tracker().outcome().sent()).isLessThan(1_000_000);
         }
     }
 

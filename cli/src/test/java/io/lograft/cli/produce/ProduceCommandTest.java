@@ -215,8 +215,8 @@ class ProduceCommandTest {
         ByteArrayOutputStream notes = new ByteArrayOutputStream();
         try (Lograft cluster = Lograft.connect(fake.bootstrap());
                 Producer producer = cluster.producer();
-                StallNotices waiting =
-                        new StallNotices(producer, new PrintStream(notes, true, StandardCharsets.UTF_8))) {
+                ProducerStallReporter waiting =
+                        new ProducerStallReporter(producer, new PrintStream(notes, true, StandardCharsets.UTF_8))) {
             CompletableFuture<RecordMetadata> sent = producer.send(ProducerRecord.of("orders", "x"));
             while (producer.holdUps().isEmpty()) {
                 assertThat(sent).isNotDone();

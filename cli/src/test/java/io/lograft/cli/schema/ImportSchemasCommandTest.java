@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.log.journal.JournalId;
-import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
 import io.lograft.cli.Main;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.model.SchemaDefinition;
@@ -80,7 +80,8 @@ class ImportSchemasCommandTest {
     @Test
     void aLogThatLacksItsJournalIsImportedOnlyOnRequest() throws IOException {
         writeLog("__schemas-0");
-        Files.createFile(unclaimed.resolve("__schemas-0").resolve(new JournalMark(0, new JournalId(7), 1).fileName()));
+        Files.createFile(
+                unclaimed.resolve("__schemas-0").resolve(new JournaledSegmentMark(0, new JournalId(7), 1).fileName()));
 
         assertThat(run()).isOne();
         assertThat(printed).contains("only the journal has", "missing or damaged", "--incomplete");

@@ -3,12 +3,12 @@ package io.lograft.cli.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.BrokerCertificates;
-import io.lograft.broker.access.login.SubjectNames;
-import io.lograft.broker.kafka.security.PrincipalRules;
+import io.lograft.broker.access.login.CertificateSubjectMapper;
+import io.lograft.broker.kafka.security.SslPrincipalRules;
 import io.lograft.client.tls.PublicFiles;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.metadata.command.Feature;
@@ -42,35 +42,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BrokerCertificatesTest {
-    private static final Issuer.Validity YEAR = Issuer.Validity.lasting(Duration.ofDays(365));
+    private static final CertificateIssuer.Validity YEAR = CertificateIssuer.Validity.lasting(Duration.ofDays(365));
 
     private final TestAccess clock = new TestAccess(SecurityMode.REQUIRED);
-    private SecurityDirectory files;
+    private CertificateAuthorityDirectory files;
     private BrokerCertificates certificates;
 
     @BeforeEach
     void issue(@TempDir Path root) throws IOException {
-        files = new SecurityDirectory(root);
+        files = new CertificateAuthorityDirectory(root);
         files.create(Map.of(1, List.of(), 2, List.of()), Duration.ofDays(40));
-        certificates = read(SubjectNames.WHOLE_SUBJECT);
+        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
     }
 
-    private BrokerCertificates read(SubjectNames names) throws IOException {
+    private BrokerCertificates read(CertificateSubjectMapper names) throws IOException {
         return new BrokerCertificates(
-                new TlsFiles(files.broker(1), BrokerCertificates.demandOf(new BrokerId(1))),
+                new TlsFiles(files.broker(1), BrokerCertificates.requirementsFor(new BrokerId(1))),
                 new PublicFiles(files.broker(1)),
                 names,
-                clock.gatekeeper::image,
+                clock.authorizer::image,
                 clock);
     }
 
     @Test
     void onlyLograftsOwnAuthorityNamesUsersByTheirCommonName() throws Exception {
         TlsFiles.Own company = trustCompany();
-        certificates = read(SubjectNames.WHOLE_SUBJECT);
+        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
-        assertThat(userOf(files.issuer().user("admin", Issuer.newKeys(), YEAR))).isEqualTo("admin");
-        assertThat(userOf(new Issuer(company).user("admin", Issuer.newKeys(), YEAR)))
+        assertThat(userOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR)))
+                .isEqualTo("admin");
+        assertThat(userOf(new CertificateIssuer(company).user("admin", CertificateIssuer.newKeys(), YEAR)))
                 .isEqualTo("CN=admin");
         assertThat(userOf(signed("CN=admin,OU=Wiki,O=Shop", company))).isEqualTo("CN=admin,OU=Wiki,O=Shop");
         assertThat(certificates.adviceOnNames().orElseThrow())
@@ -81,40 +82,40 @@ class BrokerCertificatesTest {
     void aClusterOfTheFormerVersionKeepsCommonNamesAndMustChooseBeforeItIsUpgraded() throws Exception {
         TlsFiles.Own alice = signed("CN=alice,O=Shop", trustCompany());
         TlsFiles.Own partner = signed("CN=Root,O=Partner", null);
-        new HolderFiles(files.broker(1), "clients-ca").hold(partner);
-        certificates = read(SubjectNames.WHOLE_SUBJECT);
+        new CredentialFiles(files.broker(1), "clients-ca").writeKeyAndCertificate(partner);
+        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
         clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
         assertThat(userOf(alice)).isEqualTo("alice");
         assertThat(userOf(signed("CN=admin,O=Partner", partner))).isEqualTo("CN=admin,O=Partner");
-        assertThat(certificates.upgradeObstacle().orElseThrow())
+        assertThat(certificates.upgradeBlockedReason().orElseThrow())
                 .contains("CN=Root,O=Shop", "ssl.principal.mapping.rules");
 
-        BrokerCertificates chosen = read(new PrincipalRules("DEFAULT"));
+        BrokerCertificates chosen = read(new SslPrincipalRules("DEFAULT"));
         assertThat(chosen.identify(alice.chain(), "").name()).isEqualTo("CN=alice,O=Shop");
-        assertThat(chosen.upgradeObstacle()).isEmpty();
+        assertThat(chosen.upgradeBlockedReason()).isEmpty();
 
         clock.raiseMetadataVersion(Feature.CERTIFICATE_SUBJECTS.version());
         assertThat(userOf(alice)).isEqualTo("CN=alice,O=Shop");
-        assertThat(certificates.upgradeObstacle()).isEmpty();
+        assertThat(certificates.upgradeBlockedReason()).isEmpty();
     }
 
     @Test
     void lograftsOwnAuthorityIsNoObstacleToAnUpgrade() {
         clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
-        assertThat(certificates.upgradeObstacle()).isEmpty();
+        assertThat(certificates.upgradeBlockedReason()).isEmpty();
     }
 
     @Test
     void aConnectionGetsNoNameThatTheFirstMetadataCouldChange() throws Exception {
         SSLSession alice = sessionOf(signed("CN=alice,O=Shop", trustCompany()));
-        SSLSession admin = sessionOf(files.issuer().user("admin", Issuer.newKeys(), YEAR));
-        certificates = read(SubjectNames.WHOLE_SUBJECT);
+        SSLSession admin = sessionOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR));
+        certificates = read(CertificateSubjectMapper.WHOLE_SUBJECT);
 
         assertThat(certificates.identify(admin, "").name()).isEqualTo("admin");
         assertThatThrownBy(() -> certificates.identify(alice, ""))
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
+                        RequestFailedException.class,
                         refused -> assertThat(refused.refusal().code()).isEqualTo(ErrorCode.UNAVAILABLE));
 
         clock.raiseMetadataVersion(Feature.ACCESS_CONTROL.version());
@@ -133,10 +134,11 @@ class BrokerCertificatesTest {
     void anIntermediateAuthorityWithTheNameOfLograftsMakesNoAdmin() throws Exception {
         String name = files.trusted().getFirst().getSubjectX500Principal().getName();
         TlsFiles.Own impostor = signed(name, trustCompany());
-        X509Certificate admin =
-                new Issuer(impostor).user("admin", Issuer.newKeys(), YEAR).certificate();
+        X509Certificate admin = new CertificateIssuer(impostor)
+                .user("admin", CertificateIssuer.newKeys(), YEAR)
+                .certificate();
 
-        assertThat(read(SubjectNames.WHOLE_SUBJECT)
+        assertThat(read(CertificateSubjectMapper.WHOLE_SUBJECT)
                         .identify(List.of(admin, impostor.certificate()), "")
                         .name())
                 .isEqualTo("CN=admin");
@@ -145,10 +147,11 @@ class BrokerCertificatesTest {
     @Test
     void kafkasRulesNameTheUsersOfOtherAuthorities() throws Exception {
         TlsFiles.Own company = trustCompany();
-        certificates = read(new PrincipalRules("RULE:^CN=([^,]+),OU=Prod,O=Shop$/$1/L"));
+        certificates = read(new SslPrincipalRules("RULE:^CN=([^,]+),OU=Prod,O=Shop$/$1/L"));
 
         assertThat(userOf(signed("CN=App,OU=Prod,O=Shop", company))).isEqualTo("app");
-        assertThat(userOf(files.issuer().user("admin", Issuer.newKeys(), YEAR))).isEqualTo("admin");
+        assertThat(userOf(files.issuer().user("admin", CertificateIssuer.newKeys(), YEAR)))
+                .isEqualTo("admin");
         assertThatThrownBy(() -> userOf(signed("CN=App,OU=Test,O=Shop", company)))
                 .hasMessageContaining("no rule");
         assertThatThrownBy(() -> userOf(signed("CN=broker-1,OU=Prod,O=Shop", company)))
@@ -158,24 +161,29 @@ class BrokerCertificatesTest {
 
     @Test
     void thePublicCertificateIsReloadedAndWatchedLikeTheBrokersOwn() throws Exception {
-        HolderFiles shown = new HolderFiles(files.broker(1), "public");
-        TlsFiles.Own pair = Issuer.create()
-                .broker(9, List.of("log.example.com"), Issuer.newKeys(), Issuer.Validity.lasting(Duration.ofDays(5)));
-        shown.hold(pair);
-        certificates.look();
+        CredentialFiles shown = new CredentialFiles(files.broker(1), "public");
+        TlsFiles.Own pair = CertificateIssuer.create()
+                .broker(
+                        9,
+                        List.of("log.example.com"),
+                        CertificateIssuer.newKeys(),
+                        CertificateIssuer.Validity.lasting(Duration.ofDays(5)));
+        shown.writeKeyAndCertificate(pair);
+        certificates.tick();
         assertThat(certificates.note()).startsWith("the public certificate expires within 5 days");
         assertThat(certificates.expiry())
                 .isEqualTo(pair.certificate().getNotAfter().toInstant());
 
-        shown.hold(new TlsFiles.Own(pair.chain(), Issuer.newKeys().getPrivate()));
-        certificates.look();
-        certificates.look();
+        shown.writeKeyAndCertificate(
+                new TlsFiles.Own(pair.chain(), CertificateIssuer.newKeys().getPrivate()));
+        certificates.tick();
+        certificates.tick();
         assertThat(certificates.note()).contains("the new public certificate is not used");
         assertThat(certificates.publicPair().orElseThrow().certificate()).isEqualTo(pair.certificate());
 
         Files.delete(files.broker(1).resolve(PublicFiles.CERTIFICATE));
         Files.delete(files.broker(1).resolve(PublicFiles.KEY));
-        certificates.look();
+        certificates.tick();
         assertThat(certificates.publicPair()).isEmpty();
     }
 
@@ -186,13 +194,14 @@ class BrokerCertificatesTest {
     /** Adds a company's authority to the broker's {@code ca.crt}. */
     private TlsFiles.Own trustCompany() throws Exception {
         TlsFiles.Own company = signed("CN=Root,O=Shop", null);
-        new HolderFiles(files.broker(1)).trust(List.of(files.trusted().getFirst(), company.certificate()));
+        new CredentialFiles(files.broker(1))
+                .writeTrustedAuthorities(List.of(files.trusted().getFirst(), company.certificate()));
         return company;
     }
 
     /** A certificate that may sign others; it signs itself if the issuer is null. */
     private static TlsFiles.Own signed(String subject, TlsFiles.Own issuer) throws Exception {
-        KeyPair keys = Issuer.newKeys();
+        KeyPair keys = CertificateIssuer.newKeys();
         X500Principal name = new X500Principal(subject);
         X509CertificateHolder made = new JcaX509v3CertificateBuilder(
                         issuer == null ? name : issuer.certificate().getSubjectX500Principal(),
@@ -209,17 +218,20 @@ class BrokerCertificatesTest {
 
     @Test
     void anotherAuthorityMakesNeitherBrokersNorAdmins() throws Exception {
-        Issuer company = Issuer.create();
-        new HolderFiles(files.broker(1), "clients-ca").hold(company.authority());
-        certificates.look();
+        CertificateIssuer company = CertificateIssuer.create();
+        new CredentialFiles(files.broker(1), "clients-ca").writeKeyAndCertificate(company.authority());
+        certificates.tick();
 
         assertThat(certificates
-                        .identify(company.user("admin", Issuer.newKeys(), YEAR).chain(), "")
+                        .identify(
+                                company.user("admin", CertificateIssuer.newKeys(), YEAR)
+                                        .chain(),
+                                "")
                         .name())
                 .isEqualTo("CN=admin");
         assertThat(certificates
                         .identify(
-                                company.broker(2, List.of(), Issuer.newKeys(), YEAR)
+                                company.broker(2, List.of(), CertificateIssuer.newKeys(), YEAR)
                                         .chain(),
                                 "")
                         .isBroker())
@@ -228,9 +240,12 @@ class BrokerCertificatesTest {
 
     @Test
     void aUserCannotSignCertificates() throws Exception {
-        TlsFiles.Own alice = files.issuer().user("alice", Issuer.newKeys(), YEAR);
-        List<X509Certificate> chain =
-                List.of(new Issuer(alice).user("admin", Issuer.newKeys(), YEAR).certificate(), alice.certificate());
+        TlsFiles.Own alice = files.issuer().user("alice", CertificateIssuer.newKeys(), YEAR);
+        List<X509Certificate> chain = List.of(
+                new CertificateIssuer(alice)
+                        .user("admin", CertificateIssuer.newKeys(), YEAR)
+                        .certificate(),
+                alice.certificate());
         assertThatThrownBy(() -> certificates.identify(chain, "")).isInstanceOf(CertificateException.class);
     }
 
@@ -241,13 +256,13 @@ class BrokerCertificatesTest {
                 files.broker(2).resolve("tls.key"),
                 files.broker(1).resolve("tls.key"),
                 StandardCopyOption.REPLACE_EXISTING);
-        certificates.look();
+        certificates.tick();
         assertThat(certificates.note()).isEmpty();
-        certificates.look();
+        certificates.tick();
         assertThat(certificates.note()).contains("is not the EC or RSA key of");
         assertThat(certificates.reloadFailures()).isOne();
         assertThat(certificates.content()).isSameAs(before);
-        assertThatThrownBy(() -> new TlsFiles(files.broker(2), BrokerCertificates.demandOf(new BrokerId(1))))
+        assertThatThrownBy(() -> new TlsFiles(files.broker(2), BrokerCertificates.requirementsFor(new BrokerId(1))))
                 .hasMessageContaining("no tls.crt of broker 1");
     }
 
@@ -261,9 +276,12 @@ class BrokerCertificatesTest {
 
     @Test
     void aUserIsNamedFromThirtyDaysAheadUntilTheRenewal() throws Exception {
-        TlsFiles.Own alice =
-                files.issuer().user("alice", Issuer.newKeys(), Issuer.Validity.lasting(SecurityDirectory.USER_LIFE));
-        new HolderFiles(files.user("alice")).hold(alice);
+        TlsFiles.Own alice = files.issuer()
+                .user(
+                        "alice",
+                        CertificateIssuer.newKeys(),
+                        CertificateIssuer.Validity.lasting(CertificateAuthorityDirectory.USER_VALIDITY));
+        new CredentialFiles(files.user("alice")).writeKeyAndCertificate(alice);
         clock.pass(Duration.ofDays(59).toMillis());
         userOf(alice);
         assertThat(certificates.users().note()).isEmpty();
@@ -274,17 +292,17 @@ class BrokerCertificatesTest {
         assertThat(certificates.users().note())
                 .contains("alice at " + alice.certificate().getNotAfter().toInstant());
         assertThat(files.issuedExpiryNotes(now)).anyMatch(note -> note.contains("users/alice"));
-        assertThat(new SecurityDirectory(files.user("alice")).ownExpiryNotes(now))
+        assertThat(new CertificateAuthorityDirectory(files.user("alice")).ownExpiryNotes(now))
                 .hasSize(1);
 
-        userOf(files.issuer().user("alice", Issuer.newKeys(), YEAR));
+        userOf(files.issuer().user("alice", CertificateIssuer.newKeys(), YEAR));
         assertThat(certificates.users().names()).isEmpty();
     }
 
     @Test
     void anExpiringAuthorityNeedsARotation() throws Exception {
         files.renew(Optional.of(Duration.ofDays(4_000)), false);
-        certificates.look();
+        certificates.tick();
         clock.pass(Duration.ofDays(3_640).toMillis());
 
         assertThat(certificates.note()).startsWith("the CA ").contains("--ca begin");

@@ -8,8 +8,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.lograft.broker.app.schema.HttpRegistry;
-import io.lograft.broker.app.schema.RegistryAddress;
+import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
@@ -37,14 +37,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The registry's client against a server with TLS. It is in this package, which can issue certificates. */
 final class HttpRegistryTest {
-    private SecurityDirectory issued;
+    private CertificateAuthorityDirectory issued;
     private Path files;
     private HttpsServer server;
     private String url;
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        issued = new SecurityDirectory(root.resolve("issued"));
+        issued = new CertificateAuthorityDirectory(root.resolve("issued"));
         issued.create(Map.of(1, List.of("127.0.0.1")), Duration.ofDays(1));
         files = Files.createDirectory(root.resolve("client"));
         Files.copy(issued.broker(1).resolve("ca.crt"), files.resolve("ca.crt"));
@@ -119,8 +119,8 @@ final class HttpRegistryTest {
                 .hasMessageEndingWith("password is not UTF-8 text; save it as UTF-8");
     }
 
-    private HttpRegistry registry(String urls) {
-        return new HttpRegistry(RegistryAddress.parseAll(urls), Optional.of(files));
+    private SchemaRegistryHttpClient registry(String urls) {
+        return new SchemaRegistryHttpClient(SchemaRegistryUrl.parseAll(urls), Optional.of(files));
     }
 
     private static void answer(HttpExchange exchange) throws IOException {

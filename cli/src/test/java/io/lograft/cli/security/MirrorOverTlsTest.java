@@ -3,7 +3,7 @@ package io.lograft.cli.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.lograft.broker.app.MirrorFiles;
+import io.lograft.broker.app.MirrorClientConfigReader;
 import io.lograft.broker.kafka.source.KafkaSourceCluster;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
@@ -42,7 +42,7 @@ final class MirrorOverTlsTest {
 
     @BeforeEach
     void start(@TempDir Path root) throws Exception {
-        SecurityDirectory issued = new SecurityDirectory(root.resolve("issued"));
+        CertificateAuthorityDirectory issued = new CertificateAuthorityDirectory(root.resolve("issued"));
         issued.create(Map.of(1, List.of("127.0.0.1")), Duration.ofDays(1));
         files = Files.createDirectory(root.resolve("mirrors"));
         for (String name : List.of("ca.crt", "tls.crt", "tls.key")) {
@@ -87,8 +87,8 @@ final class MirrorOverTlsTest {
         Mirror.Source source = new Mirror.Source("127.0.0.1:" + listener.getLocalPort(), "kcat.conf", "");
         return catchThrowable(() -> {
             Files.writeString(files.resolve(source.configFile()), "security.protocol=ssl\n" + lines);
-            try (KafkaSourceCluster cluster =
-                    new KafkaSourceCluster(source, new MirrorFiles(Optional.of(files.toString())).read(source))) {
+            try (KafkaSourceCluster cluster = new KafkaSourceCluster(
+                    source, new MirrorClientConfigReader(Optional.of(files.toString())).read(source))) {
                 cluster.await(cluster.view());
             }
         });

@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.lograft.broker.remote.s3.S3Store;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.Pem;
@@ -48,7 +48,7 @@ final class S3OverHttpsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         root = directory;
-        SecurityDirectory issued = new SecurityDirectory(root.resolve("issued"));
+        CertificateAuthorityDirectory issued = new CertificateAuthorityDirectory(root.resolve("issued"));
         issued.create(Map.of(1, List.of("127.0.0.1")), Duration.ofDays(1));
         authority = issued.broker(1).resolve("ca.crt");
         TlsFiles own = new TlsFiles(issued.broker(1), content -> {});
@@ -88,7 +88,7 @@ final class S3OverHttpsTest {
         Path keys = Files.writeString(root.resolve("keys"), "ID:SECRET");
         return S3Store.open(
                 "s3://history",
-                new S3Access(
+                new S3ConnectionSettings(
                         Optional.of("https://127.0.0.1:" + server.getAddress().getPort()),
                         Optional.empty(),
                         Optional.of("file:" + keys)));

@@ -26,7 +26,7 @@ class SecurityFilesTest {
 
     @Test
     void secretsAreTheOwnersAloneAndARenewalKeepsWhatWasOpenedUp() throws IOException {
-        SecurityDirectory files = created();
+        CertificateAuthorityDirectory files = created();
         for (String secret : List.of("ca.key", "admin.key", "client.properties", "kcat.conf", "broker-1/tls.key")) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve(secret))))
                     .isEqualTo("rw-------");
@@ -44,7 +44,7 @@ class SecurityFilesTest {
 
     @Test
     void stepsOutOfOrderWouldLockEverybodyOutAndAreRefused() throws IOException {
-        SecurityDirectory files = created();
+        CertificateAuthorityDirectory files = created();
         assertThatThrownBy(this::created).hasMessageContaining("has a CA already");
         assertThatThrownBy(() -> files.switchAuthority(Optional.empty(), false)).hasMessageContaining("--ca begin");
         files.addAuthority();
@@ -85,10 +85,11 @@ class SecurityFilesTest {
         assertThat(process.waitFor()).as(said).isZero();
     }
 
-    private SecurityDirectory created() throws IOException {
-        SecurityDirectory files = new SecurityDirectory(root);
+    private CertificateAuthorityDirectory created() throws IOException {
+        CertificateAuthorityDirectory files = new CertificateAuthorityDirectory(root);
         files.create(
-                CertificateCommands.hostsByBroker(List.of("1@host1:7401", " 1@[fd00::1]")), SecurityDirectory.LIFE);
+                CertificateCommands.hostsByBroker(List.of("1@host1:7401", " 1@[fd00::1]")),
+                CertificateAuthorityDirectory.VALIDITY);
         return files;
     }
 }

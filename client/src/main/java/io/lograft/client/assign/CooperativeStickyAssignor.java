@@ -34,7 +34,7 @@ public final class CooperativeStickyAssignor implements Assignor {
         if (members.isEmpty()) {
             return Map.of();
         }
-        StickyClaims claims = StickyClaims.of(partitionCounts, members);
+        StickyAssignorOwnership claims = StickyAssignorOwnership.of(partitionCounts, members);
         Map<String, List<String>> readers = SubscribedMembers.byTopic(partitionCounts, members, members.keySet());
         Map<String, Integer> counts = new HashMap<>();
         readers.keySet().forEach(topic -> counts.put(topic, partitionCounts.get(topic)));
@@ -45,8 +45,8 @@ public final class CooperativeStickyAssignor implements Assignor {
                 == 1;
         return SubscribedMembers.ordered(
                 isEqual
-                        ? new EqualSubscriptions(counts, claims).assign()
-                        : withoutMoving(new UnequalSubscriptions(counts, readers, claims).assign(), members));
+                        ? new UniformStickyAssignment(counts, claims).assign()
+                        : withoutMoving(new GeneralStickyAssignment(counts, readers, claims).assign(), members));
     }
 
     /** Removes newly assigned partitions that another member must revoke first. */

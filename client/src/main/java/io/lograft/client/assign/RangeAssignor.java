@@ -24,7 +24,7 @@ public final class RangeAssignor implements Assignor {
     public Map<String, List<TopicPartition>> assign(
             Map<String, Integer> partitionCounts, Map<String, MemberSubscription> members) {
         List<String> order = SubscribedMembers.staticFirst(members);
-        Map<String, List<TopicPartition>> assignment = SubscribedMembers.nothing(order);
+        Map<String, List<TopicPartition>> assignment = SubscribedMembers.emptyAssignment(order);
         SubscribedMembers.byTopic(partitionCounts, members, order).forEach((topic, readers) -> {
             int count = partitionCounts.get(topic);
             int next = 0;

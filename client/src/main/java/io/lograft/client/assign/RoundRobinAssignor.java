@@ -23,7 +23,7 @@ public final class RoundRobinAssignor implements Assignor {
     public Map<String, List<TopicPartition>> assign(
             Map<String, Integer> partitionCounts, Map<String, MemberSubscription> members) {
         List<String> order = SubscribedMembers.staticFirst(members);
-        Map<String, List<TopicPartition>> assignment = SubscribedMembers.nothing(order);
+        Map<String, List<TopicPartition>> assignment = SubscribedMembers.emptyAssignment(order);
         int turn = 0;
         for (String topic :
                 SubscribedMembers.byTopic(partitionCounts, members, order).keySet()) {

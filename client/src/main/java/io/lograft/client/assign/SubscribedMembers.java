@@ -42,7 +42,7 @@ final class SubscribedMembers {
     }
 
     /** An empty list for each member. */
-    static Map<String, List<TopicPartition>> nothing(Collection<String> members) {
+    static Map<String, List<TopicPartition>> emptyAssignment(Collection<String> members) {
         Map<String, List<TopicPartition>> assignment = new HashMap<>();
         members.forEach(member -> assignment.put(member, new ArrayList<>()));
         return assignment;

@@ -91,7 +91,7 @@ public record ClusterView(
      * Returns the brokers that a request to all brokers waits for. A blocked one counts as fenced, unless no other is
      * live.
      */
-    public List<Integer> answeringBrokers() {
+    public List<Integer> responsiveBrokers() {
         List<Broker> live =
                 brokers.values().stream().filter(broker -> !broker.isFenced()).toList();
         boolean areAllBlocked = live.stream().allMatch(Broker::isBlocked);

@@ -6,7 +6,7 @@ package io.lograft.client.core;
  */
 public final class MetadataDeadline {
     /** The interval of checks until a broker answers. */
-    private static final long LOOK_EVERY_MS = 500;
+    private static final long CHECK_INTERVAL_MS = 500;
 
     private static final long NOT_ANSWERED = -1;
 
@@ -29,7 +29,7 @@ public final class MetadataDeadline {
     public long leftMs(boolean isAnswered, long nowMs) {
         if (!isAnswered) {
             answeredMs = NOT_ANSWERED;
-            return Math.min(LOOK_EVERY_MS, endMs - nowMs);
+            return Math.min(CHECK_INTERVAL_MS, endMs - nowMs);
         }
         if (answeredMs == NOT_ANSWERED) {
             answeredMs = nowMs;

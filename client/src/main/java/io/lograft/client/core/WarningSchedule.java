@@ -13,19 +13,19 @@ public final class WarningSchedule {
     /** A problem that ends sooner is not worth a warning. */
     static final long LASTING_MS = 5_000;
 
-    static final long AGAIN_MS = 300_000;
+    static final long REPEAT_INTERVAL_MS = 300_000;
 
     /** When the next warning is due, by subject. */
     private final Map<String, Long> dueMs = new HashMap<>();
 
     /** Takes the texts of all current problems by subject, and returns those that are due. */
-    public List<String> dueWarnings(Map<String, String> wrong, long nowMs) {
-        dueMs.keySet().retainAll(wrong.keySet());
+    public List<String> dueWarnings(Map<String, String> problems, long nowMs) {
+        dueMs.keySet().retainAll(problems.keySet());
         List<String> due = new ArrayList<>();
-        wrong.forEach((subject, words) -> {
+        problems.forEach((subject, message) -> {
             if (nowMs >= dueMs.computeIfAbsent(subject, s -> nowMs + LASTING_MS)) {
-                dueMs.put(subject, nowMs + AGAIN_MS);
-                due.add(words);
+                dueMs.put(subject, nowMs + REPEAT_INTERVAL_MS);
+                due.add(message);
             }
         });
         return due;

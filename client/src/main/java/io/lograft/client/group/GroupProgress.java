@@ -75,10 +75,10 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
     }
 
     /** The committed offsets that are below the ends. */
-    Map<TopicPartition, Long> behind(Map<TopicPartition, OffsetLookup.Answer> ends) {
+    Map<TopicPartition, Long> behind(Map<TopicPartition, OffsetLookup.Result> ends) {
         Map<TopicPartition, Long> behind = new HashMap<>();
         committed.forEach((partition, offset) -> {
-            OffsetLookup.Answer end = ends.get(partition);
+            OffsetLookup.Result end = ends.get(partition);
             if (end != null && end.offset() > offset) {
                 behind.put(partition, offset);
             }
@@ -93,8 +93,8 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
     static OptionalLong lag(
             ClusterView view,
             Map<TopicPartition, Long> committed,
-            Map<TopicPartition, OffsetLookup.Answer> starts,
-            Map<TopicPartition, OffsetLookup.Answer> ends) {
+            Map<TopicPartition, OffsetLookup.Result> starts,
+            Map<TopicPartition, OffsetLookup.Result> ends) {
         if (committed == null
                 || !starts.keySet().containsAll(committed.keySet())
                 || !ends.keySet().containsAll(committed.keySet())) {

@@ -34,7 +34,7 @@ final class GroupReplies {
     }
 
     /** Returns why a group was not described or deleted, or null on success. */
-    static Failure refusal(List<io.lograft.proto.v1.GroupDescription> groups) {
+    static Failure firstFailure(List<io.lograft.proto.v1.GroupDescription> groups) {
         if (groups.isEmpty()) {
             return new Failure(ErrorCode.INTERNAL, "the coordinator sent an empty response");
         }
@@ -42,18 +42,18 @@ final class GroupReplies {
     }
 
     /** Returns the first error of an offset commit, or null on success. */
-    static Failure refusal(List<TopicPartition> partitions, CommitOffsetsResponse answer) {
-        for (int i = 0; i < answer.getResultsCount(); i++) {
-            if (answer.getResults(i).hasFailure()) {
+    static Failure firstFailure(List<TopicPartition> partitions, CommitOffsetsResponse response) {
+        for (int i = 0; i < response.getResultsCount(); i++) {
+            if (response.getResults(i).hasFailure()) {
                 String where = i < partitions.size() ? partitions.get(i) + ": " : "";
-                return failure(answer.getResults(i).getFailure(), where);
+                return failure(response.getResults(i).getFailure(), where);
             }
         }
-        return answer.getResultsCount() == partitions.size()
+        return response.getResultsCount() == partitions.size()
                 ? null
                 : new Failure(
                         ErrorCode.INTERNAL,
-                        "the coordinator answered for " + answer.getResultsCount() + " of " + partitions.size()
+                        "the coordinator answered for " + response.getResultsCount() + " of " + partitions.size()
                                 + " partitions");
     }
 
@@ -70,9 +70,9 @@ final class GroupReplies {
                 .build();
     }
 
-    static Map<TopicPartition, Long> committed(FetchOffsetsResponse answer, ClusterView view) {
+    static Map<TopicPartition, Long> committed(FetchOffsetsResponse response, ClusterView view) {
         Map<TopicPartition, Long> committed = new TreeMap<>();
-        for (CommittedOffset offset : answer.getOffsetsList()) {
+        for (CommittedOffset offset : response.getOffsetsList()) {
             view.topic(WireBytes.topicId(offset.getTopicId()))
                     .ifPresent(topic ->
                             committed.put(new TopicPartition(topic.name(), offset.getPartition()), offset.getOffset()));
@@ -83,8 +83,8 @@ final class GroupReplies {
     static GroupDescription description(
             io.lograft.proto.v1.GroupDescription group,
             GroupProgress progress,
-            Map<TopicPartition, OffsetLookup.Answer> ends,
-            Map<TopicPartition, OffsetLookup.Answer> ages) {
+            Map<TopicPartition, OffsetLookup.Result> ends,
+            Map<TopicPartition, OffsetLookup.Result> ages) {
         Map<String, List<TopicPartition>> owned = new TreeMap<>();
         progress.owners()
                 .forEach((partition, owner) -> owned.computeIfAbsent(owner.memberId(), member -> new ArrayList<>())
@@ -120,7 +120,7 @@ final class GroupReplies {
     }
 
     private static GroupDescription.Partition partition(
-            TopicPartition partition, GroupProgress progress, OffsetLookup.Answer end, OffsetLookup.Answer age) {
+            TopicPartition partition, GroupProgress progress, OffsetLookup.Result end, OffsetLookup.Result age) {
         Long committed = progress.committed().get(partition);
         GroupProgress.Owner owner = progress.owners().get(partition);
         boolean isBehind = committed != null && end != null && committed < end.offset();

@@ -2,10 +2,10 @@ package io.lograft.client.group;
 
 import io.lograft.client.LograftException;
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.Coordinator;
+import io.lograft.client.transport.group.CoordinatorClient;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.Isolation;
@@ -77,12 +77,12 @@ public final class Groups {
 
     /** Lists all groups asynchronously. See {@link #list}. */
     public CompletableFuture<List<GroupListing>> listAsync() {
-        Calls.Question<ListGroupsRequest, ListGroupsResponse> question = new Calls.Question<>(
-                GroupServiceGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance(), answer -> null);
-        return session.calls().everyBroker(question, timeoutMs).thenApply(reply -> {
+        ClientRpcSender.Request<ListGroupsRequest, ListGroupsResponse> rpc = new ClientRpcSender.Request<>(
+                GroupServiceGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance(), response -> null);
+        return session.calls().everyBroker(rpc, timeoutMs).thenApply(reply -> {
             Map<String, GroupListing> groups = new TreeMap<>();
-            answer(reply)
-                    .forEach((broker, answer) -> answer.getGroupsList()
+            responseOf(reply)
+                    .forEach((broker, response) -> response.getGroupsList()
                             .forEach(group -> groups.put(group.getGroupId(), GroupReplies.listing(broker, group))));
             return List.copyOf(groups.values());
         });
@@ -100,8 +100,8 @@ public final class Groups {
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
         return inWaves(groupIds, groupId -> committedAsync(groupId, offsetsMs).exceptionally(unknown -> null))
                 .thenCompose(committed -> {
-                    Map<TopicPartition, OffsetLookup.Question> starts = new HashMap<>();
-                    Map<TopicPartition, OffsetLookup.Question> ends = new HashMap<>();
+                    Map<TopicPartition, OffsetLookup.Spec> starts = new HashMap<>();
+                    Map<TopicPartition, OffsetLookup.Spec> ends = new HashMap<>();
                     committed.values().stream()
                             .filter(Objects::nonNull)
                             .flatMap(offsets -> offsets.keySet().stream())
@@ -110,9 +110,9 @@ public final class Groups {
                                 ends.put(partition, new OffsetLookup.Latest());
                             });
                     return session.offsets()
-                            .askEach(starts, offsetsMs)
+                            .lookUpEach(starts, offsetsMs)
                             .thenCombine(
-                                    session.offsets().askEach(ends, offsetsMs),
+                                    session.offsets().lookUpEach(ends, offsetsMs),
                                     (first, last) -> inWaves(
                                             committed.keySet(),
                                             groupId -> lag(committed.get(groupId), first.found(), last.found())))
@@ -123,25 +123,25 @@ public final class Groups {
     /** Counts from the next record, as {@link #describe} does: markers before it are no lag. */
     private CompletableFuture<OptionalLong> lag(
             Map<TopicPartition, Long> committed,
-            Map<TopicPartition, OffsetLookup.Answer> starts,
-            Map<TopicPartition, OffsetLookup.Answer> ends) {
+            Map<TopicPartition, OffsetLookup.Result> starts,
+            Map<TopicPartition, OffsetLookup.Result> ends) {
         ClusterView view = session.metadata().view();
         OptionalLong atMost = GroupProgress.lag(view, committed, starts, ends);
         if (atMost.orElse(0) == 0) {
             return CompletableFuture.completedFuture(atMost);
         }
         return nextRecords(new GroupProgress(committed, Map.of(), view), ends).thenApply(next -> {
-            Map<TopicPartition, OffsetLookup.Answer> from = new HashMap<>(next.found());
+            Map<TopicPartition, OffsetLookup.Result> from = new HashMap<>(next.found());
             committed.keySet().forEach(partition -> from.putIfAbsent(partition, starts.get(partition)));
             return GroupProgress.lag(view, committed, from, ends);
         });
     }
 
-    private CompletableFuture<OffsetLookup.Answers> nextRecords(
-            GroupProgress progress, Map<TopicPartition, OffsetLookup.Answer> ends) {
-        Map<TopicPartition, OffsetLookup.Question> ages = new HashMap<>();
+    private CompletableFuture<OffsetLookup.Results> nextRecords(
+            GroupProgress progress, Map<TopicPartition, OffsetLookup.Result> ends) {
+        Map<TopicPartition, OffsetLookup.Spec> ages = new HashMap<>();
         progress.behind(ends).forEach((partition, offset) -> ages.put(partition, new OffsetLookup.AgeOf(offset)));
-        return session.offsets().askEach(ages, Math.min(timeoutMs, OFFSETS_MS_MAX));
+        return session.offsets().lookUpEach(ages, Math.min(timeoutMs, OFFSETS_MS_MAX));
     }
 
     /** Runs a query for each group, with limited concurrency. */
@@ -158,7 +158,7 @@ public final class Groups {
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> {
                     Map<String, T> found = new TreeMap<>();
-                    answers.forEach((groupId, answer) -> found.put(groupId, answer.join()));
+                    answers.forEach((groupId, response) -> found.put(groupId, response.join()));
                     return found;
                 });
     }
@@ -170,13 +170,13 @@ public final class Groups {
 
     /** Describes a group asynchronously. See {@link #describe}. */
     public CompletableFuture<GroupDescription> describeAsync(String groupId) {
-        Calls.Question<DescribeGroupsRequest, DescribeGroupsResponse> question = new Calls.Question<>(
+        ClientRpcSender.Request<DescribeGroupsRequest, DescribeGroupsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getDescribeGroupsMethod(),
                 DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
-                answer -> GroupReplies.refusal(answer.getGroupsList()));
-        CompletableFuture<io.lograft.proto.v1.GroupDescription> described = Coordinator.ofGroup(session, groupId)
-                .askAsOperator(question, timeoutMs)
-                .thenApply(reply -> answer(reply).getGroups(0));
+                response -> GroupReplies.firstFailure(response.getGroupsList()));
+        CompletableFuture<io.lograft.proto.v1.GroupDescription> described = CoordinatorClient.ofGroup(session, groupId)
+                .callAsAdmin(rpc, timeoutMs)
+                .thenApply(reply -> responseOf(reply).getGroups(0));
         CompletableFuture<Map<TopicPartition, Long>> committed = committedAsync(groupId);
         CompletableFuture<ClusterView> view = view();
         return CompletableFuture.allOf(described, committed, view)
@@ -186,11 +186,11 @@ public final class Groups {
 
     private CompletableFuture<GroupDescription> measured(
             io.lograft.proto.v1.GroupDescription group, GroupProgress progress) {
-        Map<TopicPartition, OffsetLookup.Question> ends = new HashMap<>();
+        Map<TopicPartition, OffsetLookup.Spec> ends = new HashMap<>();
         progress.partitions().forEach(partition -> ends.put(partition, new OffsetLookup.Latest()));
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
         return session.offsets()
-                .askEach(ends, offsetsMs)
+                .lookUpEach(ends, offsetsMs)
                 .thenCompose(latest -> nextRecords(progress, latest.found())
                         .thenApply(age -> GroupReplies.description(group, progress, latest.found(), age.found())));
     }
@@ -206,13 +206,13 @@ public final class Groups {
     }
 
     private CompletableFuture<Map<TopicPartition, Long>> committedAsync(String groupId, long withinMs) {
-        Calls.Question<FetchOffsetsRequest, FetchOffsetsResponse> question = new Calls.Question<>(
+        ClientRpcSender.Request<FetchOffsetsRequest, FetchOffsetsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getFetchOffsetsMethod(),
                 FetchOffsetsRequest.newBuilder().setGroupId(groupId).build(),
-                answer -> null);
-        return Coordinator.ofGroup(session, groupId)
-                .askAsOperator(question, withinMs)
-                .thenApply(Groups::answer)
+                response -> null);
+        return CoordinatorClient.ofGroup(session, groupId)
+                .callAsAdmin(rpc, withinMs)
+                .thenApply(Groups::responseOf)
                 .thenCombine(view(), GroupReplies::committed);
     }
 
@@ -241,14 +241,14 @@ public final class Groups {
             CompletableFuture<Map<TopicPartition, Long>> committed,
             OffsetTarget target,
             Collection<TopicPartition> partitions) {
-        CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> starts =
-                ask(partitions, new OffsetLookup.Earliest());
+        CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> starts =
+                lookUpOffsets(partitions, new OffsetLookup.Earliest());
         // A group that reads uncommitted records may be anywhere up to the high watermark.
         boolean isByNumber = target.kind() == OffsetTarget.Kind.OFFSET || target.kind() == OffsetTarget.Kind.SHIFT;
-        CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> ends =
-                ask(partitions, new OffsetLookup.Latest(isByNumber ? Isolation.UNCOMMITTED : Isolation.COMMITTED));
-        CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> times = target.kind() == OffsetTarget.Kind.TIMESTAMP
-                ? ask(partitions, new OffsetLookup.AtOrAfter(target.value()))
+        CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> ends = lookUpOffsets(
+                partitions, new OffsetLookup.Latest(isByNumber ? Isolation.UNCOMMITTED : Isolation.COMMITTED));
+        CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> times = target.kind() == OffsetTarget.Kind.TIMESTAMP
+                ? lookUpOffsets(partitions, new OffsetLookup.AtOrAfter(target.value()))
                 : CompletableFuture.completedFuture(Map.of());
         return CompletableFuture.allOf(committed, starts, ends, times)
                 .thenApply(all -> partitions.stream()
@@ -260,7 +260,7 @@ public final class Groups {
                             Long before = committed.join().get(partition);
                             long logStart = starts.join().get(partition).offset();
                             long logEnd = ends.join().get(partition).offset();
-                            OffsetLookup.Answer found = times.join().get(partition);
+                            OffsetLookup.Result found = times.join().get(partition);
                             long wanted = target.in(
                                     logStart,
                                     logEnd,
@@ -277,13 +277,13 @@ public final class Groups {
                         .toList());
     }
 
-    private CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> ask(
-            Collection<TopicPartition> partitions, OffsetLookup.Question question) {
-        Map<TopicPartition, OffsetLookup.Question> questions = new HashMap<>();
-        partitions.forEach(partition -> questions.put(partition, question));
+    private CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> lookUpOffsets(
+            Collection<TopicPartition> partitions, OffsetLookup.Spec spec) {
+        Map<TopicPartition, OffsetLookup.Spec> questions = new HashMap<>();
+        partitions.forEach(partition -> questions.put(partition, spec));
         return view().thenCompose(view -> {
             partitions.forEach(partition -> GroupProgress.topic(view, partition));
-            return session.offsets().ask(questions, timeoutMs).thenApply(Groups::answer);
+            return session.offsets().lookUpAll(questions, timeoutMs).thenApply(Groups::responseOf);
         });
     }
 
@@ -304,14 +304,15 @@ public final class Groups {
                             .setGenerationId(FROM_OUTSIDE);
                     partitions.forEach(partition -> request.addOffsets(GroupReplies.commit(
                             GroupProgress.topic(view, partition).id(), partition, offsets.get(partition))));
-                    Calls.Question<CommitOffsetsRequest, CommitOffsetsResponse> question = new Calls.Question<>(
-                            GroupServiceGrpc.getCommitOffsetsMethod(),
-                            request.build(),
-                            answer -> GroupReplies.refusal(partitions, answer));
-                    return Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs);
+                    ClientRpcSender.Request<CommitOffsetsRequest, CommitOffsetsResponse> rpc =
+                            new ClientRpcSender.Request<>(
+                                    GroupServiceGrpc.getCommitOffsetsMethod(),
+                                    request.build(),
+                                    response -> GroupReplies.firstFailure(partitions, response));
+                    return CoordinatorClient.ofGroup(session, groupId).callAsAdmin(rpc, timeoutMs);
                 })
-                .thenApply(Groups::answer)
-                .thenApply(answer -> null);
+                .thenApply(Groups::responseOf)
+                .thenApply(response -> null);
     }
 
     /**
@@ -324,15 +325,15 @@ public final class Groups {
 
     /** Deletes a group asynchronously. See {@link #delete}. */
     public CompletableFuture<Void> deleteAsync(String groupId) {
-        Calls.Question<DeleteGroupsRequest, DeleteGroupsResponse> question = new Calls.Question<>(
+        ClientRpcSender.Request<DeleteGroupsRequest, DeleteGroupsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getDeleteGroupsMethod(),
                 DeleteGroupsRequest.newBuilder().addGroupIds(groupId).build(),
-                answer -> GroupReplies.refusal(answer.getResultsList()),
+                response -> GroupReplies.firstFailure(response.getResultsList()),
                 ErrorCode.UNKNOWN_GROUP);
-        return Coordinator.ofGroup(session, groupId)
-                .askAsOperator(question, timeoutMs)
-                .thenApply(Groups::answer)
-                .thenApply(answer -> null);
+        return CoordinatorClient.ofGroup(session, groupId)
+                .callAsAdmin(rpc, timeoutMs)
+                .thenApply(Groups::responseOf)
+                .thenApply(response -> null);
     }
 
     /**
@@ -351,25 +352,26 @@ public final class Groups {
                                     .addAllPartitions(its.stream()
                                             .map(TopicPartition::partition)
                                             .toList())));
-                    Calls.Question<DeleteOffsetsRequest, DeleteOffsetsResponse> question = new Calls.Question<>(
-                            GroupServiceGrpc.getDeleteOffsetsMethod(),
-                            request.build(),
-                            answer -> null,
-                            ErrorCode.UNKNOWN_GROUP);
-                    return Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs);
+                    ClientRpcSender.Request<DeleteOffsetsRequest, DeleteOffsetsResponse> rpc =
+                            new ClientRpcSender.Request<>(
+                                    GroupServiceGrpc.getDeleteOffsetsMethod(),
+                                    request.build(),
+                                    response -> null,
+                                    ErrorCode.UNKNOWN_GROUP);
+                    return CoordinatorClient.ofGroup(session, groupId).callAsAdmin(rpc, timeoutMs);
                 })
-                .thenApply(Groups::answer));
+                .thenApply(Groups::responseOf));
     }
 
     private CompletableFuture<ClusterView> view() {
-        return session.metadata().await(view -> !view.isEmpty(), timeoutMs).thenApply(Groups::answer);
+        return session.metadata().await(view -> !view.isEmpty(), timeoutMs).thenApply(Groups::responseOf);
     }
 
-    private static <R> R answer(Calls.Reply<R> reply) {
+    private static <R> R responseOf(ClientRpcSender.Reply<R> reply) {
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());
         }
-        return reply.answer();
+        return reply.response();
     }
 
     private static <T> T join(CompletableFuture<T> future) {

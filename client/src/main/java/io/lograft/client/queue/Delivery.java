@@ -2,9 +2,9 @@ package io.lograft.client.queue;
 
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
-import io.lograft.client.core.queue.WorkerVerdict;
+import io.lograft.client.core.queue.QueueWorkerDecision;
 import io.lograft.client.transport.queue.LeasedRecord;
-import io.lograft.client.transport.queue.WorkerRuntime;
+import io.lograft.client.transport.queue.QueueWorkerRuntime;
 import io.lograft.model.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,12 +24,12 @@ import java.util.concurrent.CompletableFuture;
  * A second settlement is ignored, and returns the future of the first.
  */
 public final class Delivery {
-    private final WorkerRuntime runtime;
+    private final QueueWorkerRuntime runtime;
     private final String member;
     private final LeasedRecord leased;
     private final ConsumerRecord record;
 
-    Delivery(WorkerRuntime runtime, String member, LeasedRecord leased, ConsumerRecord record) {
+    Delivery(QueueWorkerRuntime runtime, String member, LeasedRecord leased, ConsumerRecord record) {
         this.runtime = runtime;
         this.member = member;
         this.leased = leased;
@@ -85,9 +85,9 @@ public final class Delivery {
 
     /** Acknowledges, retries, rejects, releases or renews the record, as the outcome specifies. */
     public CompletableFuture<Void> settle(DeliveryOutcome outcome) {
-        outcome.checkPause(leased.terms().retentionMs());
-        if (outcome.verdict.kind() != WorkerVerdict.Kind.RENEW) {
-            runtime.settle(leased, outcome.verdict);
+        outcome.checkBackoff(leased.terms().retentionMs());
+        if (outcome.decision.kind() != QueueWorkerDecision.Kind.RENEW) {
+            runtime.settle(leased, outcome.decision);
             return leased.ended();
         }
         return leased.terms().isRenewable()

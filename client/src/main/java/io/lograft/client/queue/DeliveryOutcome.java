@@ -1,6 +1,6 @@
 package io.lograft.client.queue;
 
-import io.lograft.client.core.queue.WorkerVerdict;
+import io.lograft.client.core.queue.QueueWorkerDecision;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -14,18 +14,19 @@ import java.util.concurrent.TimeUnit;
  * <p>Immutable. {@link Delivery} explains the outcomes.
  */
 public final class DeliveryOutcome {
-    public static final DeliveryOutcome ACK = new DeliveryOutcome(WorkerVerdict.ACK);
-    public static final DeliveryOutcome RELEASE = new DeliveryOutcome(WorkerVerdict.UNTRIED);
-    public static final DeliveryOutcome RENEW = new DeliveryOutcome(WorkerVerdict.RENEW);
+    public static final DeliveryOutcome ACK = new DeliveryOutcome(QueueWorkerDecision.ACK);
+    public static final DeliveryOutcome RELEASE = new DeliveryOutcome(QueueWorkerDecision.UNTRIED);
+    public static final DeliveryOutcome RENEW = new DeliveryOutcome(QueueWorkerDecision.RENEW);
 
-    final WorkerVerdict verdict;
+    final QueueWorkerDecision decision;
 
-    private DeliveryOutcome(WorkerVerdict verdict) {
-        this.verdict = verdict;
+    private DeliveryOutcome(QueueWorkerDecision decision) {
+        this.decision = decision;
     }
 
     public static DeliveryOutcome retry(String reason) {
-        return new DeliveryOutcome(new WorkerVerdict(WorkerVerdict.Kind.RETRY, WorkerVerdict.BY_QUEUE, reason));
+        return new DeliveryOutcome(
+                new QueueWorkerDecision(QueueWorkerDecision.Kind.RETRY, QueueWorkerDecision.BY_QUEUE, reason));
     }
 
     public static DeliveryOutcome retryAfter(Duration pause, String reason) {
@@ -33,17 +34,18 @@ public final class DeliveryOutcome {
             throw new IllegalArgumentException("the pause " + pause + " is negative");
         }
         return new DeliveryOutcome(
-                new WorkerVerdict(WorkerVerdict.Kind.RETRY, TimeUnit.MILLISECONDS.convert(pause), reason));
+                new QueueWorkerDecision(QueueWorkerDecision.Kind.RETRY, TimeUnit.MILLISECONDS.convert(pause), reason));
     }
 
     public static DeliveryOutcome reject(String reason) {
-        return new DeliveryOutcome(new WorkerVerdict(WorkerVerdict.Kind.REJECT, WorkerVerdict.BY_QUEUE, reason));
+        return new DeliveryOutcome(
+                new QueueWorkerDecision(QueueWorkerDecision.Kind.REJECT, QueueWorkerDecision.BY_QUEUE, reason));
     }
 
     /** Throws if retention would delete the record during its backoff. {@code retentionMs} is -1 for no limit. */
-    void checkPause(long retentionMs) {
-        if (retentionMs >= 0 && verdict.pauseMs() > retentionMs) {
-            throw new IllegalArgumentException("a pause of " + verdict.pauseMs()
+    void checkBackoff(long retentionMs) {
+        if (retentionMs >= 0 && decision.backoffMs() > retentionMs) {
+            throw new IllegalArgumentException("a pause of " + decision.backoffMs()
                     + " ms is longer than the topic's retention.ms of " + retentionMs);
         }
     }

@@ -2,16 +2,16 @@ package io.lograft.client.queue;
 
 import io.grpc.MethodDescriptor;
 import io.lograft.client.LograftException;
+import io.lograft.client.core.ClientCallRouter;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.RetryRule;
-import io.lograft.client.core.Route;
-import io.lograft.client.core.queue.WorkerEffect;
-import io.lograft.client.core.queue.WorkerVerdict;
-import io.lograft.client.transport.Calls;
-import io.lograft.client.transport.LeaderQuestion;
+import io.lograft.client.core.queue.QueueWorkerDecision;
+import io.lograft.client.core.queue.QueueWorkerEffect;
+import io.lograft.client.transport.ClientRpcSender;
+import io.lograft.client.transport.PartitionLeaderRpc;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.Coordinator;
-import io.lograft.client.transport.queue.QueueWire;
+import io.lograft.client.transport.group.CoordinatorClient;
+import io.lograft.client.transport.queue.QueueWorkerProtoCodec;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -48,34 +48,34 @@ final class QueueCalls {
     }
 
     <Q, R> R coordinator(String queue, MethodDescriptor<Q, R> method, Q request) {
-        return coordinator(queue, new Calls.Question<>(method, request, answer -> null));
+        return coordinator(queue, new ClientRpcSender.Request<>(method, request, answer -> null));
     }
 
-    <Q, R> R coordinator(String queue, Calls.Question<Q, R> question) {
-        return answer(Coordinator.ofGroup(session, queue)
-                .askAsOperator(question, timeoutMs)
+    <Q, R> R coordinator(String queue, ClientRpcSender.Request<Q, R> rpc) {
+        return responseOf(CoordinatorClient.ofGroup(session, queue)
+                .callAsAdmin(rpc, timeoutMs)
                 .join());
     }
 
     /** Creates a queue that was missing a moment ago. False if another client was faster. */
     boolean create(CreateQueueRequest request) {
-        var reply = Coordinator.ofGroup(session, request.getQueue())
-                .askAsOperator(
-                        new Calls.Question<>(QueueServiceGrpc.getCreateQueueMethod(), request, answer -> null),
+        var reply = CoordinatorClient.ofGroup(session, request.getQueue())
+                .callAsAdmin(
+                        new ClientRpcSender.Request<>(QueueServiceGrpc.getCreateQueueMethod(), request, answer -> null),
                         timeoutMs)
                 .join();
-        return !answer(reply).getExisted() || reply.mayBeDone();
+        return !responseOf(reply).getExisted() || reply.mayBeDone();
     }
 
     /** Returns the metadata, waiting for the first if necessary. */
     ClusterView view() {
-        return answer(
+        return responseOf(
                 session.metadata().await(view -> !view.isEmpty(), timeoutMs).join());
     }
 
     /** Waits for a topic that has just been created. */
     ClusterView.Topic topic(String name) {
-        return answer(session.metadata()
+        return responseOf(session.metadata()
                         .await(view -> view.topic(name).isPresent(), timeoutMs)
                         .join())
                 .topics()
@@ -97,29 +97,31 @@ final class QueueCalls {
         if (absence != null) {
             throw exception(absence);
         }
-        return QueueWire.message(
+        return QueueWorkerProtoCodec.message(
                 new PartitionId(view.topics().get(partition.topic()).id(), partition.partition()));
     }
 
     /** Gives a command to the leaders. A partition that still fails after this time has the failure in its report. */
     Map<TopicPartition, QueuePartitionReport> command(
             CommandQueueRequest command, List<TopicPartition> partitions, long withinMs) {
-        LeaderQuestion<CommandQueueRequest, CommandQueueResponse, QueuePartitionReport> question = new LeaderQuestion<>(
-                QueueServiceGrpc.getCommandQueueMethod(),
-                (view, asked) -> command.toBuilder()
-                        .addAllPartitions(asked.stream()
-                                .map(partition -> id(view, partition))
-                                .toList())
-                        .build(),
-                response -> response.getReportsList().stream()
-                        .map(report -> new Calls.Reply<>(report, QueueReplies.firstFailure(List.of(report))))
-                        .toList());
+        PartitionLeaderRpc<CommandQueueRequest, CommandQueueResponse, QueuePartitionReport> question =
+                new PartitionLeaderRpc<>(
+                        QueueServiceGrpc.getCommandQueueMethod(),
+                        (view, asked) -> command.toBuilder()
+                                .addAllPartitions(asked.stream()
+                                        .map(partition -> id(view, partition))
+                                        .toList())
+                                .build(),
+                        response -> response.getReportsList().stream()
+                                .map(report ->
+                                        new ClientRpcSender.Reply<>(report, QueueReplies.firstFailure(List.of(report))))
+                                .toList());
         Map<TopicPartition, QueuePartitionReport> reports = new HashMap<>();
         session.calls()
                 .leadersOfEach(partitions, question, RetryRule.QUEUE_CHANGE, withinMs)
                 .join()
-                .forEach((partition, reply) ->
-                        reports.put(partition, reply.answer() != null ? reply.answer() : unanswered(reply.failure())));
+                .forEach((partition, reply) -> reports.put(
+                        partition, reply.response() != null ? reply.response() : unanswered(reply.failure())));
         return reports;
     }
 
@@ -146,8 +148,8 @@ final class QueueCalls {
         List<RedriveQueueResponse> parts = new ArrayList<>();
         RedriveQueueResponse last;
         do {
-            last = answer(session.calls()
-                    .drive(untilProgress(request.build(), parts), RetryRule.QUEUE_CHANGE, timeoutMs)
+            last = responseOf(session.calls()
+                    .callWithRetries(untilProgress(request.build(), parts), RetryRule.QUEUE_CHANGE, timeoutMs)
                     .join());
             request.setResume(last.getResume());
         } while (!last.getDone());
@@ -164,42 +166,44 @@ final class QueueCalls {
      * Retries until the redrive makes progress. Adds each response to {@code parts}, because even a failed one may have
      * offered dead letters.
      */
-    private Route<RedriveQueueResponse> untilProgress(RedriveQueueRequest request, List<RedriveQueueResponse> parts) {
-        Calls.Question<RedriveQueueRequest, RedriveQueueResponse> question =
-                new Calls.Question<>(QueueServiceGrpc.getRedriveQueueMethod(), request, answer -> null);
-        return attempts -> Coordinator.ofGroup(session, request.getQueue())
-                .askAsOperator(question, timeoutMs)
+    private ClientCallRouter<RedriveQueueResponse> untilProgress(
+            RedriveQueueRequest request, List<RedriveQueueResponse> parts) {
+        ClientRpcSender.Request<RedriveQueueRequest, RedriveQueueResponse> rpc =
+                new ClientRpcSender.Request<>(QueueServiceGrpc.getRedriveQueueMethod(), request, answer -> null);
+        return retries -> CoordinatorClient.ofGroup(session, request.getQueue())
+                .callAsAdmin(rpc, timeoutMs)
                 .thenAccept(reply -> {
                     if (reply.failure() != null) {
-                        attempts.giveUp(reply.failure());
+                        retries.giveUp(reply.failure());
                         return;
                     }
-                    RedriveQueueResponse part = reply.answer();
+                    RedriveQueueResponse part = reply.response();
                     parts.add(part);
                     Failure failure = part.hasFailure() && !part.getDone() ? ErrorCodes.read(part.getFailure()) : null;
                     boolean isFurther = !part.getResume().equals(request.getResume());
-                    if (failure == null || (isFurther && attempts.rule().repeatsAfter(failure))) {
-                        attempts.succeed(part);
+                    if (failure == null || (isFurther && retries.rule().repeatsAfter(failure))) {
+                        retries.succeed(part);
                     } else {
-                        attempts.fail(failure);
+                        retries.fail(failure);
                     }
                 });
     }
 
-    void settle(String queue, LeaseReceipt receipt, WorkerVerdict verdict) {
-        WorkerEffect.Said said = new WorkerEffect.Said(receipt.offset(), receipt.offset(), verdict);
+    void settle(String queue, LeaseReceipt receipt, QueueWorkerDecision verdict) {
+        QueueWorkerEffect.SettledRange range =
+                new QueueWorkerEffect.SettledRange(receipt.offset(), receipt.offset(), verdict);
         SettleRecordsRequest request = SettleRecordsRequest.newBuilder()
                 .setQueue(queue)
                 .setMember(receipt.member())
                 .setSettlements(PartitionSettlements.newBuilder()
                         .setPartition(id(view(), receipt.partition()))
-                        .addSpans(QueueWire.message(said)))
+                        .addSpans(QueueWorkerProtoCodec.message(range)))
                 .build();
-        LeaderQuestion<SettleRecordsRequest, SettleRecordsResponse, Void> question = new LeaderQuestion<>(
+        PartitionLeaderRpc<SettleRecordsRequest, SettleRecordsResponse, Void> question = new PartitionLeaderRpc<>(
                 QueueServiceGrpc.getSettleRecordsMethod(),
                 (view, asked) -> request,
-                response -> List.of(new Calls.Reply<>(null, failureOf(response.getSettled()))));
-        answer(session.calls()
+                response -> List.of(new ClientRpcSender.Reply<>(null, failureOf(response.getSettled()))));
+        responseOf(session.calls()
                 .leadersOfEach(List.of(receipt.partition()), question, RetryRule.QUEUE_CHANGE, timeoutMs)
                 .join()
                 .get(receipt.partition()));
@@ -214,11 +218,11 @@ final class QueueCalls {
                 : new Failure(ErrorCode.LEASE_LOST, "the lease has ended, or the record is settled already");
     }
 
-    static <R> R answer(Calls.Reply<R> reply) {
+    static <R> R responseOf(ClientRpcSender.Reply<R> reply) {
         if (reply.failure() != null) {
             throw exception(reply.failure());
         }
-        return reply.answer();
+        return reply.response();
     }
 
     static LograftException exception(Failure failure) {

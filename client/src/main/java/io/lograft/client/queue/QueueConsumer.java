@@ -6,8 +6,8 @@ import io.lograft.client.ReadMemory;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.queue.LeasedRecord;
-import io.lograft.client.transport.queue.WorkerRuntime;
-import io.lograft.client.transport.queue.WorkerSettings;
+import io.lograft.client.transport.queue.QueueWorkerRuntime;
+import io.lograft.client.transport.queue.QueueWorkerSettings;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.record.BatchHeader;
@@ -54,9 +54,9 @@ public final class QueueConsumer implements AutoCloseable {
     private volatile Consumer<String> warningListener = LOG::warn;
 
     // Written under this object's lock.
-    private volatile WorkerRuntime runtime;
+    private volatile QueueWorkerRuntime runtime;
     private volatile boolean isClosing;
-    private HandlerThreads handlers;
+    private QueueHandlerThreads handlers;
     private boolean isRenewing;
 
     /** Creates the application's {@code ConsumerRecord} from a decoded record. */
@@ -88,7 +88,7 @@ public final class QueueConsumer implements AutoCloseable {
         }
         DescribeQueueResponse found = queues.forWorker(queue, List.copyOf(topics));
         ReadMemory memory = options.memory;
-        WorkerSettings settings = new WorkerSettings(
+        QueueWorkerSettings settings = new QueueWorkerSettings(
                 queue,
                 member,
                 options.clientId,
@@ -96,11 +96,11 @@ public final class QueueConsumer implements AutoCloseable {
                 found.getMetadataIndex(),
                 options.recordsMax,
                 options.hasReceipts,
-                new WorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
-        WorkerRuntime started =
-                new WorkerRuntime(session, settings, QueueCalls::exception, warning -> warningListener.accept(warning));
+                new QueueWorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
+        QueueWorkerRuntime started = new QueueWorkerRuntime(
+                session, settings, QueueCalls::exception, warning -> warningListener.accept(warning));
         if (isRenewing) {
-            started.renewByItself();
+            started.enableAutoRenew();
         }
         started.start(queues.timeoutMs());
         runtime = started;
@@ -151,7 +151,7 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     private List<Delivery> take(int recordsMax, long waitMs) throws InterruptedException {
-        WorkerRuntime running = subscribed();
+        QueueWorkerRuntime running = subscribed();
         List<LeasedRecord> taken = running.take(recordsMax, waitMs);
         List<Delivery> deliveries = new ArrayList<>(taken.size());
         for (LeasedRecord one : taken) {
@@ -161,7 +161,7 @@ public final class QueueConsumer implements AutoCloseable {
         return deliveries;
     }
 
-    private WorkerRuntime subscribed() {
+    private QueueWorkerRuntime subscribed() {
         checkMayBlock();
         if (runtime == null) {
             synchronized (this) {
@@ -190,7 +190,7 @@ public final class QueueConsumer implements AutoCloseable {
     public synchronized QueueConsumer renewLeases() {
         isRenewing = true;
         if (runtime != null) {
-            runtime.renewByItself();
+            runtime.enableAutoRenew();
         }
         return this;
     }
@@ -200,20 +200,20 @@ public final class QueueConsumer implements AutoCloseable {
      * closed, by another thread or by a handler. An interrupt of the calling thread closes the worker too.
      */
     public void process(int concurrency, QueueHandler handler) {
-        runHandlers(concurrency, HandlerThreads.awaitingSends(handler));
+        runHandlers(concurrency, QueueHandlerThreads.awaitingSends(handler));
     }
 
     private void runHandlers(int concurrency, QueueHandler handler) {
         if (concurrency < 1) {
             throw new IllegalArgumentException("concurrency " + concurrency + " is not positive");
         }
-        WorkerRuntime running = subscribed();
-        HandlerThreads threads = new HandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), handler);
+        QueueWorkerRuntime running = subscribed();
+        QueueHandlerThreads threads = new QueueHandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), handler);
         synchronized (this) {
             if (handlers != null) {
                 throw new IllegalStateException("the worker processes records already");
             }
-            running.renewByItself();
+            running.enableAutoRenew();
             threads.start(concurrency);
             handlers = threads;
         }
@@ -235,7 +235,7 @@ public final class QueueConsumer implements AutoCloseable {
      * records are in progress at once.
      */
     public void processAsync(int concurrency, AsyncQueueHandler handler) {
-        runHandlers(concurrency, HandlerThreads.awaiting(handler));
+        runHandlers(concurrency, QueueHandlerThreads.awaiting(handler));
     }
 
     public boolean isClosed() {
@@ -256,12 +256,12 @@ public final class QueueConsumer implements AutoCloseable {
     public void close(Duration timeout) {
         checkMayBlock();
         long deadlineMs = ClientLoop.nowMs() + Math.min(TimeUnit.MILLISECONDS.convert(timeout), WAIT_MS_MAX);
-        HandlerThreads threads;
+        QueueHandlerThreads threads;
         boolean isFirst;
         synchronized (this) {
             threads = handlers;
             if (threads != null && threads.hasCurrentThread()) {
-                threads.askToStop();
+                threads.requestStop();
                 return;
             }
             isFirst = !isClosing;

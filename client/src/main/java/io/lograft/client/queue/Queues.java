@@ -9,7 +9,7 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.group.Groups;
 import io.lograft.client.group.OffsetTarget;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -256,15 +256,15 @@ public final class Queues {
      * affected.
      */
     public long retry(String queue) {
-        return endPauses(queue, null);
+        return endBackoffs(queue, null);
     }
 
     /** Ends the backoff of this key's records that wait for a retry, and returns their number. */
     public long retry(String queue, byte[] key) {
-        return endPauses(queue, Objects.requireNonNull(key, "key"));
+        return endBackoffs(queue, Objects.requireNonNull(key, "key"));
     }
 
-    private long endPauses(String queue, byte[] key) {
+    private long endBackoffs(String queue, byte[] key) {
         DescribeQueueResponse found = find(queue);
         CommandQueueRequest.Builder command =
                 withKey(commandOf(queue, found, CommandQueueRequest.Kind.KIND_RETRY), key);
@@ -295,7 +295,7 @@ public final class Queues {
      */
     public Redriven redrive(String queue) {
         DescribeQueueResponse found = find(queue);
-        return found.getRedrives() ? calls.redrive(queue, List.of()) : steerRedrive(queue, found);
+        return found.getRedrives() ? calls.redrive(queue, List.of()) : redriveFromClient(queue, found);
     }
 
     /**
@@ -319,7 +319,7 @@ public final class Queues {
      * Redrives from the client, as needed before metadata version 6. It reads the dead letters, and keeps its position
      * in the group {@code QUEUE.redrive}.
      */
-    private Redriven steerRedrive(String queue, DescribeQueueResponse found) {
+    private Redriven redriveFromClient(String queue, DescribeQueueResponse found) {
         String topic = found.getSettingsOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "");
         if (topic.isEmpty()) {
             throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no dead-letter topic");
@@ -388,7 +388,7 @@ public final class Queues {
                 .setOffset(offset));
         calls.coordinator(
                 queue,
-                new Calls.Question<>(
+                new ClientRpcSender.Request<>(
                         QueueServiceGrpc.getResetQueueMethod(),
                         request.build(),
                         answer -> QueueReplies.firstFailure(answer.getReportsList())));
@@ -398,7 +398,7 @@ public final class Queues {
     public void delete(String queue) {
         calls.coordinator(
                 queue,
-                new Calls.Question<>(
+                new ClientRpcSender.Request<>(
                         QueueServiceGrpc.getDeleteQueueMethod(),
                         DeleteQueueRequest.newBuilder().setQueue(queue).build(),
                         answer -> null,
@@ -408,7 +408,7 @@ public final class Queues {
     /** Settles a record by its {@link Delivery#receipt}. Throws with LEASE_LOST if the lease has ended. */
     public void settle(String queue, String receipt, DeliveryOutcome outcome) {
         LeaseReceipt lease = LeaseReceipt.parse(receipt);
-        outcome.checkPause(lease.retentionMs());
-        calls.settle(queue, lease, outcome.verdict);
+        outcome.checkBackoff(lease.retentionMs());
+        calls.settle(queue, lease, outcome.decision);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.client.reassign;
 
 import io.lograft.client.LograftException;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -44,14 +44,14 @@ public final class ReassignmentCalls {
                 throw new IllegalArgumentException("no replicas for " + partition);
             }
         });
-        return ask(targets, options);
+        return send(targets, options);
     }
 
     /** Cancels the running reassignments of these partitions. */
     public CompletableFuture<List<ReassignmentOutcome>> cancel(Collection<TopicPartition> partitions) {
         Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
         partitions.forEach(partition -> targets.put(partition, List.of()));
-        return ask(targets, ReassignmentOptions.unlimited());
+        return send(targets, ReassignmentOptions.unlimited());
     }
 
     /**
@@ -60,7 +60,7 @@ public final class ReassignmentCalls {
      *
      * @param targets an empty replica list cancels the running reassignment
      */
-    private CompletableFuture<List<ReassignmentOutcome>> ask(
+    private CompletableFuture<List<ReassignmentOutcome>> send(
             Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {
         List<PartitionTarget> all = new ArrayList<>(targets.size());
         targets.forEach((partition, replicas) -> all.add(PartitionTarget.newBuilder()
@@ -69,11 +69,11 @@ public final class ReassignmentCalls {
                 .addAllReplicas(replicas)
                 .build()));
         CompletableFuture<List<ReassignmentOutcome>> done = new CompletableFuture<>();
-        askFrom(all, options, new ArrayList<>(targets.size()), done);
+        sendRemaining(all, options, new ArrayList<>(targets.size()), done);
         return done;
     }
 
-    private void askFrom(
+    private void sendRemaining(
             List<PartitionTarget> targets,
             ReassignmentOptions options,
             List<ReassignmentOutcome> outcomes,
@@ -89,13 +89,13 @@ public final class ReassignmentCalls {
                 .setThrottleBytesPerSecond(options.throttleBytesPerSecond())
                 .setValidateOnly(options.isValidateOnly())
                 .build();
-        Calls.Question<ReassignPartitionsRequest, ReassignPartitionsResponse> question =
-                new Calls.Question<>(AdminServiceGrpc.getReassignPartitionsMethod(), request, reply -> null);
-        Calls.onReply(session.calls().anyBroker(question, timeoutMs), done, reply -> {
+        ClientRpcSender.Request<ReassignPartitionsRequest, ReassignPartitionsResponse> rpc =
+                new ClientRpcSender.Request<>(AdminServiceGrpc.getReassignPartitionsMethod(), request, reply -> null);
+        ClientRpcSender.onReply(session.calls().anyBroker(rpc, timeoutMs), done, reply -> {
             LograftException failure = failure(reply, part.size());
             if (failure == null) {
                 outcomes.addAll(outcomes(part, reply));
-                askFrom(targets, options, outcomes, done);
+                sendRemaining(targets, options, outcomes, done);
             } else if (from == 0) {
                 done.completeExceptionally(failure);
             } else {
@@ -107,11 +107,11 @@ public final class ReassignmentCalls {
         });
     }
 
-    private static LograftException failure(Calls.Reply<ReassignPartitionsResponse> reply, int asked) {
+    private static LograftException failure(ClientRpcSender.Reply<ReassignPartitionsResponse> reply, int asked) {
         if (reply.failure() != null) {
             return new LograftException(reply.failure());
         }
-        int answered = reply.answer().getResultsCount();
+        int answered = reply.response().getResultsCount();
         return answered == asked
                 ? null
                 : new LograftException(
@@ -119,10 +119,10 @@ public final class ReassignmentCalls {
     }
 
     private static List<ReassignmentOutcome> outcomes(
-            List<PartitionTarget> asked, Calls.Reply<ReassignPartitionsResponse> reply) {
+            List<PartitionTarget> asked, ClientRpcSender.Reply<ReassignPartitionsResponse> reply) {
         List<ReassignmentOutcome> outcomes = new ArrayList<>(asked.size());
         for (int i = 0; i < asked.size(); i++) {
-            ReassignmentResult result = reply.answer().getResults(i);
+            ReassignmentResult result = reply.response().getResults(i);
             boolean isCancelledBefore = reply.mayBeDone()
                     && ErrorCodes.fromProto(result.getFailure().getCode()) == ErrorCode.NO_REASSIGNMENT;
             outcomes.add(new ReassignmentOutcome(

@@ -23,7 +23,7 @@ public final class Authorities {
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
     private final List<X509Certificate> trusted;
-    private final X509ExtendedTrustManager judge;
+    private final X509ExtendedTrustManager trustManager;
 
     Authorities(Path file) throws IOException {
         this(Pem.certificates(file), file.toString());
@@ -40,7 +40,7 @@ public final class Authorities {
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(store);
-            judge = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            trustManager = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException unusable) {
             throw new IOException(name + " cannot be used: " + unusable.getMessage(), unusable);
         }
@@ -80,7 +80,7 @@ public final class Authorities {
     /** Throws unless this is a valid client certificate chain. */
     public void checkClient(List<X509Certificate> chain) throws CertificateException {
         try {
-            judge.checkClientTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
+            trustManager.checkClientTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
         } catch (CertificateException refused) {
             throw explain(chain, refused);
         }
@@ -89,7 +89,7 @@ public final class Authorities {
     /** Throws unless this is a valid server certificate chain. The host name is not checked. */
     public void checkServer(List<X509Certificate> chain) throws CertificateException {
         try {
-            judge.checkServerTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
+            trustManager.checkServerTrusted(chain.toArray(X509Certificate[]::new), ANY_EXCHANGE);
         } catch (CertificateException refused) {
             throw explain(chain, refused);
         }
@@ -98,7 +98,7 @@ public final class Authorities {
     /** Throws unless this is a valid server certificate chain for the engine's peer host. */
     void checkServer(X509Certificate[] chain, String exchange, SSLEngine engine) throws CertificateException {
         try {
-            judge.checkServerTrusted(chain, exchange, engine);
+            trustManager.checkServerTrusted(chain, exchange, engine);
         } catch (CertificateException refused) {
             checkServer(List.of(chain));
             String host = HostAlias.host(String.valueOf(engine.getPeerHost()));

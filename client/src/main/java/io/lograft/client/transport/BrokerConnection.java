@@ -89,7 +89,7 @@ final class BrokerConnection {
         }
         isRechecking = true;
         channel.enterIdle();
-        Calls.probe(channelTo(target), failure -> loop.execute(() -> isRechecking = false));
+        ClientRpcSender.probe(channelTo(target), failure -> loop.execute(() -> isRechecking = false));
     }
 
     /** Skips the reconnect backoff, at most once a second. */

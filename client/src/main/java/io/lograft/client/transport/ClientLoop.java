@@ -90,8 +90,8 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     /** Returns the future, and completes it with {@link #CLOSED} if the loop stops first. */
-    public <R> CompletableFuture<Calls.Reply<R>> orClosed(CompletableFuture<Calls.Reply<R>> reply) {
-        return orAtEnd(reply, Calls.Reply.failed(CLOSED));
+    public <R> CompletableFuture<ClientRpcSender.Reply<R>> orClosed(CompletableFuture<ClientRpcSender.Reply<R>> reply) {
+        return orAtEnd(reply, ClientRpcSender.Reply.failed(CLOSED));
     }
 
     /** True on the loop's own thread, where nothing may block. */
@@ -102,7 +102,8 @@ public final class ClientLoop implements AutoCloseable {
     ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
         NettyChannelBuilder channel = security.tunnel()
                 .map(ClientLoop::toTunnel)
-                .orElseGet(() -> Http2Tuning.applyTo(HostChannels.ofClient(address.host(), address.port()), sockets));
+                .orElseGet(() ->
+                        Http2Tuning.applyTo(GrpcChannelBuilders.ofClient(address.host(), address.port()), sockets));
         return security.applyTo(channel)
                 .eventLoopGroup(group)
                 .userAgent(userAgent())

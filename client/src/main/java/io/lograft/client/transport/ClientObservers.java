@@ -24,7 +24,7 @@ public final class ClientObservers {
         return all.isEmpty();
     }
 
-    public void tell(Consumer<ClientObserver> event) {
+    public void notifyEach(Consumer<ClientObserver> event) {
         for (Observing one : all) {
             try {
                 event.accept(one.observer());

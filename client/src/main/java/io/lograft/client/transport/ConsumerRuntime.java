@@ -2,10 +2,10 @@ package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.fetch.FetchCredit;
-import io.lograft.client.core.fetch.LogEdge;
+import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.PartitionFetcher;
-import io.lograft.client.core.fetch.ReaderEffect;
-import io.lograft.client.core.fetch.ReaderEvent;
+import io.lograft.client.core.fetch.PartitionFetcherEffect;
+import io.lograft.client.core.fetch.PartitionFetcherEvent;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
@@ -44,8 +44,8 @@ public final class ConsumerRuntime {
     private static final long LOOK_UP_MS = 10_000;
 
     private final ClientLoop loop;
-    private final Metadata metadata;
-    private final Connections connections;
+    private final ClientMetadataUpdater metadata;
+    private final ClientConnectionPool connections;
     private final OffsetLookup offsets;
     private final Settings settings;
     private final BlockingQueue<FetchedChunk> chunks = new LinkedBlockingQueue<>();
@@ -54,12 +54,12 @@ public final class ConsumerRuntime {
     private final Map<TopicPartition, Failure> readFailures = new ConcurrentHashMap<>();
     private final Consumer<ClusterView> onView = this::onView;
 
-    private final Map<TopicPartition, Lane> lanes = new HashMap<>();
+    private final Map<TopicPartition, PartitionState> partitionStates = new HashMap<>();
     /** The partition count of each topic that is assigned as a whole. */
     private final Map<String, Integer> watched = new HashMap<>();
 
     private Runnable onPartitionsAdded = () -> {};
-    private final Map<PartitionId, Lane> byId = new HashMap<>();
+    private final Map<PartitionId, PartitionState> byId = new HashMap<>();
     private final Map<Integer, FetchStream> streams = new HashMap<>();
     private final Map<Integer, FetchCredit> credits = new HashMap<>();
     private long laneCount;
@@ -76,13 +76,13 @@ public final class ConsumerRuntime {
     public record Settings(
             LongSupplier prefetchBytes,
             int maxPartitionBytes,
-            LogEdge outOfRange,
+            LogStartOrEnd outOfRange,
             LongPredicate takeMemory,
             Isolation isolation,
             String rack) {}
 
     /** One partition being read. */
-    private static final class Lane {
+    private static final class PartitionState {
         private final TopicPartition partition;
         private final PartitionFetcher reader;
         private TopicId topicId;
@@ -98,20 +98,24 @@ public final class ConsumerRuntime {
         private long generation;
         private LongConsumer onPositioned = offset -> {};
 
-        private Lane(TopicPartition partition, LogEdge outOfRange, long firstNumber) {
+        private PartitionState(TopicPartition partition, LogStartOrEnd outOfRange, long firstNumber) {
             this.partition = partition;
             this.reader = new PartitionFetcher(outOfRange, firstNumber);
         }
 
         private void reportPosition(long offset) {
-            LongConsumer told = onPositioned;
+            LongConsumer callback = onPositioned;
             onPositioned = at -> {};
-            told.accept(offset);
+            callback.accept(offset);
         }
     }
 
     ConsumerRuntime(
-            ClientLoop loop, Metadata metadata, Connections connections, OffsetLookup offsets, Settings settings) {
+            ClientLoop loop,
+            ClientMetadataUpdater metadata,
+            ClientConnectionPool connections,
+            OffsetLookup offsets,
+            Settings settings) {
         this.loop = loop;
         this.metadata = metadata;
         this.connections = connections;
@@ -158,7 +162,7 @@ public final class ConsumerRuntime {
     }
 
     /** Sends an event to a partition's fetcher. {@code generation} marks the resulting chunks. */
-    public void send(TopicPartition partition, ReaderEvent event, long generation) {
+    public void send(TopicPartition partition, PartitionFetcherEvent event, long generation) {
         send(partition, event, generation, offset -> {});
     }
 
@@ -166,20 +170,21 @@ public final class ConsumerRuntime {
      * Sends an event to a partition's fetcher. If it causes an offset lookup, {@code onPositioned} gets the offset on
      * the client loop.
      */
-    public void send(TopicPartition partition, ReaderEvent event, long generation, LongConsumer onPositioned) {
+    public void send(
+            TopicPartition partition, PartitionFetcherEvent event, long generation, LongConsumer onPositioned) {
         loop.execute(() -> {
             if (!isClosed) {
-                Lane former = lanes.get(partition);
+                PartitionState former = partitionStates.get(partition);
                 if (former != null && former.isGone) {
                     // The application's request is meant for the topic that has the name now.
-                    lanes.remove(partition);
+                    partitionStates.remove(partition);
                     byId.values().remove(former);
                 }
-                Lane lane =
-                        lanes.computeIfAbsent(partition, p -> new Lane(p, settings.outOfRange(), ++laneCount << 32));
-                lane.generation = generation;
-                lane.onPositioned = onPositioned;
-                step(lane, event);
+                PartitionState state = partitionStates.computeIfAbsent(
+                        partition, p -> new PartitionState(p, settings.outOfRange(), ++laneCount << 32));
+                state.generation = generation;
+                state.onPositioned = onPositioned;
+                step(state, event);
                 flushStreams();
             }
         });
@@ -188,13 +193,13 @@ public final class ConsumerRuntime {
     /** Stops fetching the partition. */
     public void remove(TopicPartition partition) {
         loop.execute(() -> {
-            Lane lane = lanes.get(partition);
-            if (lane != null) {
-                step(lane, ReaderEvent.Pause.INSTANCE);
-                lanes.remove(partition);
-                byId.values().remove(lane);
+            PartitionState state = partitionStates.get(partition);
+            if (state != null) {
+                step(state, PartitionFetcherEvent.Pause.INSTANCE);
+                partitionStates.remove(partition);
+                byId.values().remove(state);
                 readFailures.remove(partition);
-                lane.isRemoved = true;
+                state.isRemoved = true;
                 flushStreams();
             }
         });
@@ -213,8 +218,8 @@ public final class ConsumerRuntime {
     public void close() {
         loop.execute(() -> {
             isClosed = true;
-            metadata.forget(onView);
-            lanes.clear();
+            metadata.removeListener(onView);
+            partitionStates.clear();
             byId.clear();
             List.copyOf(streams.values()).forEach(stream -> stream.cancel("the consumer is closed"));
         });
@@ -230,8 +235,8 @@ public final class ConsumerRuntime {
     }
 
     private void onView(ClusterView view) {
-        for (Lane lane : List.copyOf(lanes.values())) {
-            step(lane, ReaderEvent.Wake.INSTANCE);
+        for (PartitionState state : List.copyOf(partitionStates.values())) {
+            step(state, PartitionFetcherEvent.Wake.INSTANCE);
         }
         flushStreams();
         boolean isAdded = false;
@@ -251,32 +256,32 @@ public final class ConsumerRuntime {
 
     /** Handles the data or the error of one partition. The caller flushes the streams afterwards. */
     void onFetched(FetchStream stream, FetchedPartition message) {
-        Lane lane = laneOf(message);
-        if (lane == null || lane.reader.number() != message.getNumber()) {
+        PartitionState state = stateOf(message);
+        if (state == null || state.reader.number() != message.getNumber()) {
             stream.consumed(message.getRecords().size());
             return;
         }
         if (message.hasLeaderHint()) {
-            metadata.hint(lane.topicId, lane.partition.partition(), message.getLeaderHint());
+            metadata.hint(state.topicId, state.partition.partition(), message.getLeaderHint());
         }
         if (message.hasFailure()) {
-            Failure failure = ErrorCodes.read(message.getFailure()).naming(lane.topicId, lane.partition.topic());
-            step(lane, new ReaderEvent.Refused(message.getNumber(), failure));
+            Failure failure = ErrorCodes.read(message.getFailure()).naming(state.topicId, state.partition.topic());
+            step(state, new PartitionFetcherEvent.Refused(message.getNumber(), failure));
             return;
         }
-        highWatermarks.merge(lane.partition, message.getHighWatermark(), Math::max);
-        logStarts.merge(lane.partition, message.getLogStartOffset(), Math::max);
+        highWatermarks.merge(state.partition, message.getHighWatermark(), Math::max);
+        logStarts.merge(state.partition, message.getLogStartOffset(), Math::max);
         if (!message.getRecords().isEmpty()) {
-            onRecords(stream, lane, message);
+            onRecords(stream, state, message);
         }
     }
 
-    private void onRecords(FetchStream stream, Lane lane, FetchedPartition message) {
+    private void onRecords(FetchStream stream, PartitionState state, FetchedPartition message) {
         ByteBuffer records = WireBytes.take(message.getRecords());
         if (!settings.takeMemory().test(records.capacity())) {
             stream.consumed(records.capacity());
-            chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, -1, FetchedChunk.NO_MEMORY));
-            step(lane, ReaderEvent.Pause.INSTANCE);
+            chunks.add(new FetchedChunk(state.partition, state.generation, null, -1, -1, FetchedChunk.NO_MEMORY));
+            step(state, PartitionFetcherEvent.Pause.INSTANCE);
             return;
         }
         BatchReader batches = BatchReader.over(records);
@@ -286,16 +291,16 @@ public final class ConsumerRuntime {
             nextOffset = batches.batch().nextOffset();
             lastEpoch = batches.batch().leaderEpoch();
         }
-        chunks.add(new FetchedChunk(lane.partition, lane.generation, records, stream.broker(), -1, null));
+        chunks.add(new FetchedChunk(state.partition, state.generation, records, stream.broker(), -1, null));
         if (batches.fault().isPresent() || nextOffset < 0) {
             // The application's thread finds and reports the same fault. Fetching resumes when it seeks.
-            step(lane, ReaderEvent.Pause.INSTANCE);
+            step(state, PartitionFetcherEvent.Pause.INSTANCE);
         } else {
-            step(lane, new ReaderEvent.Fetched(message.getNumber(), nextOffset, lastEpoch));
+            step(state, new PartitionFetcherEvent.Fetched(message.getNumber(), nextOffset, lastEpoch));
         }
     }
 
-    private Lane laneOf(FetchedPartition message) {
+    private PartitionState stateOf(FetchedPartition message) {
         return byId.get(new PartitionId(WireBytes.topicId(message.getTopicId()), message.getPartition()));
     }
 
@@ -303,11 +308,11 @@ public final class ConsumerRuntime {
         loop.execute(() -> {
             streams.remove(stream.broker(), stream);
             Failure named = failure.withPrefix("broker " + stream.broker() + ": ");
-            for (Lane lane : List.copyOf(lanes.values())) {
-                if (failure.code().isDenial() && lane.reader.readsAt(stream.broker())) {
-                    step(lane, new ReaderEvent.Refused(lane.reader.number(), failure));
+            for (PartitionState state : List.copyOf(partitionStates.values())) {
+                if (failure.code().isDenial() && state.reader.readsAt(stream.broker())) {
+                    step(state, new PartitionFetcherEvent.Refused(state.reader.number(), failure));
                 }
-                step(lane, new ReaderEvent.StreamBroken(stream.broker(), named));
+                step(state, new PartitionFetcherEvent.StreamBroken(stream.broker(), named));
             }
             flushStreams();
         });
@@ -318,90 +323,93 @@ public final class ConsumerRuntime {
     }
 
     @SuppressWarnings("ReferenceEquality") // A view is compared with itself only: is it another one than seen before?
-    private void step(Lane lane, ReaderEvent event) {
-        List<ReaderEffect> effects = new ArrayList<>();
+    private void step(PartitionState state, PartitionFetcherEvent event) {
+        List<PartitionFetcherEffect> effects = new ArrayList<>();
         long nowMs = ClientLoop.nowMs();
         ClusterView view = metadata.view();
-        if (lane.seenView != view && !view.isEmpty()) {
-            lane.seenView = view;
-            updateLeader(lane, view, nowMs, effects);
+        if (state.seenView != view && !view.isEmpty()) {
+            state.seenView = view;
+            updateLeader(state, view, nowMs, effects);
         }
-        lane.reader.on(event, nowMs, effects);
-        readFailures.compute(lane.partition, (partition, before) -> lane.reader.readFailure(nowMs));
-        effects.forEach(effect -> execute(lane, effect, nowMs));
+        state.reader.on(event, nowMs, effects);
+        readFailures.compute(state.partition, (partition, before) -> state.reader.readFailure(nowMs));
+        effects.forEach(effect -> execute(state, effect, nowMs));
     }
 
-    private void updateLeader(Lane lane, ClusterView view, long nowMs, List<ReaderEffect> effects) {
-        ClusterView.Topic topic = view.topics().get(lane.partition.topic());
-        boolean isKnown =
-                topic != null && lane.partition.partition() < topic.partitions().size();
-        if (!isKnown || (lane.topicId != null && !topic.id().equals(lane.topicId))) {
-            if (lane.topicId != null && !lane.isGone) {
-                lane.isGone = true;
-                lane.reader.on(ReaderEvent.Pause.INSTANCE, nowMs, effects);
+    private void updateLeader(
+            PartitionState state, ClusterView view, long nowMs, List<PartitionFetcherEffect> effects) {
+        ClusterView.Topic topic = view.topics().get(state.partition.topic());
+        boolean isKnown = topic != null
+                && state.partition.partition() < topic.partitions().size();
+        if (!isKnown || (state.topicId != null && !topic.id().equals(state.topicId))) {
+            if (state.topicId != null && !state.isGone) {
+                state.isGone = true;
+                state.reader.on(PartitionFetcherEvent.Pause.INSTANCE, nowMs, effects);
                 report(
-                        lane,
-                        new Failure(ErrorCode.UNKNOWN_TOPIC, "topic '" + lane.partition.topic() + "' was deleted"));
+                        state,
+                        new Failure(ErrorCode.UNKNOWN_TOPIC, "topic '" + state.partition.topic() + "' was deleted"));
             }
             return;
         }
-        if (lane.isGone && !lane.isRestored) {
-            lane.isRestored = true;
-            report(lane, FetchedChunk.RESTORED);
+        if (state.isGone && !state.isRestored) {
+            state.isRestored = true;
+            report(state, FetchedChunk.RESTORED);
         }
-        lane.topicId = topic.id();
-        byId.put(new PartitionId(topic.id(), lane.partition.partition()), lane);
-        ClusterView.Partition now = topic.partitions().get(lane.partition.partition());
-        lane.reader.on(
-                new ReaderEvent.LeaderIs(now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)),
+        state.topicId = topic.id();
+        byId.put(new PartitionId(topic.id(), state.partition.partition()), state);
+        ClusterView.Partition now = topic.partitions().get(state.partition.partition());
+        state.reader.on(
+                new PartitionFetcherEvent.LeaderIs(
+                        now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)),
                 nowMs,
                 effects);
     }
 
-    private void execute(Lane lane, ReaderEffect effect, long nowMs) {
-        if (effect instanceof ReaderEffect.Assign assign) {
-            stream(assign.broker()).next().addAssign(position(lane, assign));
-        } else if (effect instanceof ReaderEffect.Unassign unassign && streams.containsKey(unassign.broker())) {
+    private void execute(PartitionState state, PartitionFetcherEffect effect, long nowMs) {
+        if (effect instanceof PartitionFetcherEffect.Assign assign) {
+            stream(assign.broker()).next().addAssign(position(state, assign));
+        } else if (effect instanceof PartitionFetcherEffect.Unassign unassign
+                && streams.containsKey(unassign.broker())) {
             streams.get(unassign.broker())
                     .next()
                     .addRemove(FetchRemoval.newBuilder()
-                            .setTopicId(WireBytes.topicId(lane.topicId))
-                            .setPartition(lane.partition.partition()));
+                            .setTopicId(WireBytes.topicId(state.topicId))
+                            .setPartition(state.partition.partition()));
             streams.get(unassign.broker()).flush(); // An assignment that follows must not be overtaken by it.
-        } else if (effect instanceof ReaderEffect.LookUp lookUp) {
-            lookUp(lane, lookUp);
-        } else if (effect instanceof ReaderEffect.Positioned positioned) {
-            chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, positioned.offset(), null));
-            lane.reportPosition(positioned.offset());
-        } else if (effect instanceof ReaderEffect.Report report) {
-            report(lane, report.failure());
-        } else if (effect instanceof ReaderEffect.WakeAt wakeAt) {
-            loop.schedule(() -> wake(lane), Math.max(1, wakeAt.timeMs() - nowMs));
-        } else if (effect instanceof ReaderEffect.SuspectBroker) {
-            metadata.suspect();
+        } else if (effect instanceof PartitionFetcherEffect.LookUp lookUp) {
+            lookUp(state, lookUp);
+        } else if (effect instanceof PartitionFetcherEffect.Positioned positioned) {
+            chunks.add(new FetchedChunk(state.partition, state.generation, null, -1, positioned.offset(), null));
+            state.reportPosition(positioned.offset());
+        } else if (effect instanceof PartitionFetcherEffect.Report report) {
+            report(state, report.failure());
+        } else if (effect instanceof PartitionFetcherEffect.WakeAt wakeAt) {
+            loop.schedule(() -> wake(state), Math.max(1, wakeAt.timeMs() - nowMs));
+        } else if (effect instanceof PartitionFetcherEffect.SuspectBroker) {
+            metadata.suspectStale();
         }
     }
 
-    private void wake(Lane lane) {
-        if (!isClosed && lanes.containsValue(lane)) {
-            step(lane, ReaderEvent.Wake.INSTANCE);
+    private void wake(PartitionState state) {
+        if (!isClosed && partitionStates.containsValue(state)) {
+            step(state, PartitionFetcherEvent.Wake.INSTANCE);
             flushStreams();
         }
     }
 
-    private void report(Lane lane, Failure failure) {
+    private void report(PartitionState state, Failure failure) {
         // The broker says where the logs diverge, but the application must also know in which partition to seek.
         Failure named = failure.code() == ErrorCode.LOG_TRUNCATED
-                ? failure.withPrefix("partition " + lane.partition + ": ")
-                        .withDetail(Failure.PARTITION, lane.partition.partition())
+                ? failure.withPrefix("partition " + state.partition + ": ")
+                        .withDetail(Failure.PARTITION, state.partition.partition())
                 : failure;
-        chunks.add(new FetchedChunk(lane.partition, lane.generation, null, -1, -1, named));
+        chunks.add(new FetchedChunk(state.partition, state.generation, null, -1, -1, named));
     }
 
-    private FetchPosition position(Lane lane, ReaderEffect.Assign assign) {
+    private FetchPosition position(PartitionState state, PartitionFetcherEffect.Assign assign) {
         return FetchPosition.newBuilder()
-                .setTopicId(WireBytes.topicId(lane.topicId))
-                .setPartition(lane.partition.partition())
+                .setTopicId(WireBytes.topicId(state.topicId))
+                .setPartition(state.partition.partition())
                 .setOffset(assign.offset())
                 .setCurrentLeaderEpoch(assign.leaderEpoch())
                 .setLastReadEpoch(assign.lastReadEpoch())
@@ -411,31 +419,32 @@ public final class ConsumerRuntime {
                 .build();
     }
 
-    private void lookUp(Lane lane, ReaderEffect.LookUp lookUp) {
-        offsets.find(lane.partition, lookUp.place(), settings.isolation(), LOOK_UP_MS)
+    private void lookUp(PartitionState state, PartitionFetcherEffect.LookUp lookUp) {
+        offsets.find(state.partition, lookUp.place(), settings.isolation(), LOOK_UP_MS)
                 .thenAccept(reply -> {
-                    if (lane.isRemoved && reply.failure() == null) {
+                    if (state.isRemoved && reply.failure() == null) {
                         // The offset is still the group's start, whichever member reads the partition next.
-                        lane.reportPosition(reply.answer());
+                        state.reportPosition(reply.response());
                     }
-                    if (isClosed || lane.reader.number() != lookUp.number()) {
+                    if (isClosed || state.reader.number() != lookUp.number()) {
                         return;
                     }
                     if (reply.failure() == null) {
-                        step(lane, new ReaderEvent.Found(lookUp.number(), reply.answer()));
+                        step(state, new PartitionFetcherEvent.Found(lookUp.number(), reply.response()));
                         flushStreams();
                     } else {
                         ErrorCode code = reply.failure().code();
-                        step(lane, new ReaderEvent.NotFound(lookUp.number(), reply.failure()));
+                        step(state, new PartitionFetcherEvent.NotFound(lookUp.number(), reply.failure()));
                         // A retriable failure is not reported to the application.
                         if (!code.isRetriable()
                                 || code == ErrorCode.UNKNOWN_TOPIC
                                 || code == ErrorCode.UNKNOWN_PARTITION) {
-                            report(lane, reply.failure());
+                            report(state, reply.failure());
                         }
                         if (code.isRetriable() || code.isDenial()) {
                             loop.schedule(
-                                    () -> lookUp(lane, lookUp), code.isDenial() ? PartitionFetcher.DENIAL_AGAIN_MS : 1);
+                                    () -> lookUp(state, lookUp),
+                                    code.isDenial() ? PartitionFetcher.DENIAL_AGAIN_MS : 1);
                         }
                     }
                 });

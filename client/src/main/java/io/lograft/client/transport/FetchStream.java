@@ -17,7 +17,7 @@ import io.lograft.wire.SharedAnswers;
  * by: client loop.
  */
 final class FetchStream extends ClientCall.Listener<FetchResponse> {
-    private static final int MESSAGES_ASKED = 4;
+    private static final int MESSAGES_REQUESTED = 4;
     private static final MethodDescriptor<FetchRequest, FetchResponse> FETCH =
             SharedAnswers.of(FetchServiceGrpc.getFetchMethod(), FetchResponse.parser());
 
@@ -42,7 +42,7 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
 
     void open() {
         call.start(this, new io.grpc.Metadata());
-        call.request(MESSAGES_ASKED);
+        call.request(MESSAGES_REQUESTED);
     }
 
     /** Returns the builder of the next request. */
@@ -85,6 +85,6 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
     @Override
     public void onClose(Status status, io.grpc.Metadata trailers) {
         isClosed = true;
-        runtime.streamClosed(this, Calls.failure(status.asRuntimeException(trailers)));
+        runtime.streamClosed(this, ClientRpcSender.failure(status.asRuntimeException(trailers)));
     }
 }

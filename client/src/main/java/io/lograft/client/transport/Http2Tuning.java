@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * and Netty use pieces of 16 to 64 KiB, whose overhead costs more CPU time than their bytes.
  */
 public final class Http2Tuning {
-    /** Each window begins at this size, and {@link LinkWindows} lets it grow. */
+    /** Each window begins at this size, and {@link Http2WindowTuner} lets it grow. */
     public static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
 
     public static final int FRAME_BYTES_MAX = 256 << 10;
@@ -38,19 +38,19 @@ public final class Http2Tuning {
 
     /** Tunes a client whose sockets come from the factory. */
     public static NettyChannelBuilder applyTo(NettyChannelBuilder client, ChannelFactory<Channel> sockets) {
-        return applyTo(client, sockets, LinkWindows.Memory.UNBOUNDED);
+        return applyTo(client, sockets, Http2WindowTuner.Memory.UNBOUNDED);
     }
 
     /** Tunes a client that may leave its streams unread, so that its windows grow only within {@code memory}. */
     public static NettyChannelBuilder applyTo(
-            NettyChannelBuilder client, ChannelFactory<Channel> sockets, LinkWindows.Memory memory) {
+            NettyChannelBuilder client, ChannelFactory<Channel> sockets, Http2WindowTuner.Memory memory) {
         return client.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> {
             Channel connection = tuned(sockets.newChannel());
             allowLargeFrames(connection);
             connection
                     .pipeline()
                     .addFirst(new OnceHttp2(
-                            http2 -> LinkWindows.watch((Http2ConnectionHandler) http2.handler(), memory)));
+                            http2 -> Http2WindowTuner.watch((Http2ConnectionHandler) http2.handler(), memory)));
             connection.pipeline().addFirst(new HandshakeTimeout());
             return connection;
         });

@@ -2,8 +2,8 @@ package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.RetryRule;
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.LogPlace;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
@@ -21,45 +21,45 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends the SDK's ListOffsets queries to partition leaders, and retries across leader changes until the timeout.
- * {@link #ask} is thread-safe.
+ * {@link #lookUpAll} is thread-safe.
  */
 public final class OffsetLookup {
-    private final Calls calls;
-    private final Metadata metadata;
+    private final ClientRpcSender calls;
+    private final ClientMetadataUpdater metadata;
 
-    OffsetLookup(Calls calls, Metadata metadata) {
+    OffsetLookup(ClientRpcSender calls, ClientMetadataUpdater metadata) {
         this.calls = calls;
         this.metadata = metadata;
     }
 
     /** An offset query for one partition, such as for its start, its end, a timestamp, or the age of a record. */
-    public sealed interface Question permits Earliest, Latest, AtOrAfter, MaxTimestamp, AgeOf, LastOf {}
+    public sealed interface Spec permits Earliest, Latest, AtOrAfter, MaxTimestamp, AgeOf, LastOf {}
 
     /** The log start offset. */
-    public record Earliest() implements Question {}
+    public record Earliest() implements Spec {}
 
     /** The end for a reader: the last stable offset, or the high watermark for one of uncommitted records. */
-    public record Latest(Isolation isolation) implements Question {
+    public record Latest(Isolation isolation) implements Spec {
         public Latest() {
             this(Isolation.COMMITTED);
         }
     }
 
     /** The first offset whose record has this timestamp or a later one. */
-    public record AtOrAfter(long timeMs, Isolation isolation) implements Question {
+    public record AtOrAfter(long timeMs, Isolation isolation) implements Spec {
         public AtOrAfter(long timeMs) {
             this(timeMs, Isolation.COMMITTED);
         }
     }
 
     /** The record with the greatest timestamp, the first of them where several have it. */
-    public record MaxTimestamp() implements Question {}
+    public record MaxTimestamp() implements Spec {}
 
     /** The age of the first record at or after this offset. */
-    public record AgeOf(long offset) implements Question {}
+    public record AgeOf(long offset) implements Spec {}
 
     /** The last record of the producer with this name. */
-    public record LastOf(String producerName) implements Question {}
+    public record LastOf(String producerName) implements Spec {}
 
     /**
      * The result of a query: an offset or -1, with its record's timestamp if requested.
@@ -68,25 +68,25 @@ public final class OffsetLookup {
      * @param sequence the last sequence of a named producer; 0 if the partition has none
      * @param heldCount the number of offsets beyond the last stable offset, if that was requested
      */
-    public record Answer(long offset, long timestampMs, int leaderEpoch, long ageMs, long sequence, long heldCount) {}
+    public record Result(long offset, long timestampMs, int leaderEpoch, long ageMs, long sequence, long heldCount) {}
 
     /** The result or the failure of each partition. */
-    public record Answers(Map<TopicPartition, Answer> found, Map<TopicPartition, Failure> missing) {}
+    public record Results(Map<TopicPartition, Result> found, Map<TopicPartition, Failure> missing) {}
 
     /** Returns results for all partitions, or else a failure. */
-    public CompletableFuture<Calls.Reply<Map<TopicPartition, Answer>>> ask(
-            Map<TopicPartition, Question> questions, long timeoutMs) {
-        return calls.leadersOfAll(questions.keySet(), forLeaders(questions), RetryRule.OFFSETS, timeoutMs);
+    public CompletableFuture<ClientRpcSender.Reply<Map<TopicPartition, Result>>> lookUpAll(
+            Map<TopicPartition, Spec> specs, long timeoutMs) {
+        return calls.leadersOfAll(specs.keySet(), forLeaders(specs), RetryRule.OFFSETS, timeoutMs);
     }
 
     /** Returns a result or a failure for each partition, so that a missing leader or topic does not fail the others. */
-    public CompletableFuture<Answers> askEach(Map<TopicPartition, Question> questions, long timeoutMs) {
-        return calls.leadersOfEach(questions.keySet(), forLeaders(questions), RetryRule.OFFSETS_IF_PRESENT, timeoutMs)
+    public CompletableFuture<Results> lookUpEach(Map<TopicPartition, Spec> specs, long timeoutMs) {
+        return calls.leadersOfEach(specs.keySet(), forLeaders(specs), RetryRule.OFFSETS_IF_PRESENT, timeoutMs)
                 .thenApply(replies -> {
-                    Answers answers = new Answers(new HashMap<>(), new HashMap<>());
+                    Results answers = new Results(new HashMap<>(), new HashMap<>());
                     replies.forEach((partition, reply) -> {
                         if (reply.failure() == null) {
-                            answers.found().put(partition, reply.answer());
+                            answers.found().put(partition, reply.response());
                         } else {
                             answers.missing().put(partition, reply.failure());
                         }
@@ -96,9 +96,9 @@ public final class OffsetLookup {
     }
 
     /** Resolves a seek target to an offset, or returns the failure. */
-    public CompletableFuture<Calls.Reply<Long>> find(
-            TopicPartition partition, LogPlace place, Isolation isolation, long timeoutMs) {
-        Question end = place.end() == LogEdge.EARLIEST ? new Earliest() : new Latest(isolation);
+    public CompletableFuture<ClientRpcSender.Reply<Long>> find(
+            TopicPartition partition, SeekTarget place, Isolation isolation, long timeoutMs) {
+        Spec end = place.end() == LogStartOrEnd.EARLIEST ? new Earliest() : new Latest(isolation);
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
         return offset(partition, end, timeoutMs).thenCompose(atEnd -> {
             if (atEnd.failure() != null || !place.isByTime()) {
@@ -107,19 +107,19 @@ public final class OffsetLookup {
             // The end is queried first, so that neither result skips a record written in between.
             long leftMs = Math.max(1, deadlineMs - ClientLoop.nowMs());
             return offset(partition, new AtOrAfter(place.sinceMs(), isolation), leftMs)
-                    .thenApply(byTime -> byTime.failure() == null && byTime.answer() < 0 ? atEnd : byTime);
+                    .thenApply(byTime -> byTime.failure() == null && byTime.response() < 0 ? atEnd : byTime);
         });
     }
 
-    private CompletableFuture<Calls.Reply<Long>> offset(TopicPartition partition, Question question, long timeoutMs) {
-        return ask(Map.of(partition, question), timeoutMs)
+    private CompletableFuture<ClientRpcSender.Reply<Long>> offset(TopicPartition partition, Spec spec, long timeoutMs) {
+        return lookUpAll(Map.of(partition, spec), timeoutMs)
                 .thenApply(reply -> reply.map(answers -> answers.get(partition).offset()));
     }
 
-    private LeaderQuestion<ListOffsetsRequest, ListOffsetsResponse, Answer> forLeaders(
-            Map<TopicPartition, Question> questions) {
-        Map<TopicPartition, Question> fixed = Map.copyOf(questions);
-        return new LeaderQuestion<>(
+    private PartitionLeaderRpc<ListOffsetsRequest, ListOffsetsResponse, Result> forLeaders(
+            Map<TopicPartition, Spec> specs) {
+        Map<TopicPartition, Spec> fixed = Map.copyOf(specs);
+        return new PartitionLeaderRpc<>(
                 MetadataServiceGrpc.getListOffsetsMethod(),
                 (view, asked) -> {
                     ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
@@ -129,21 +129,21 @@ public final class OffsetLookup {
                 response -> response.getAnswersList().stream().map(this::take).toList());
     }
 
-    private static OffsetQuery query(ClusterView view, TopicPartition partition, Question question) {
+    private static OffsetQuery query(ClusterView view, TopicPartition partition, Spec spec) {
         OffsetQuery.Builder query = OffsetQuery.newBuilder()
                 .setTopicId(
                         WireBytes.topicId(view.topics().get(partition.topic()).id()))
                 .setPartition(partition.partition())
                 .setCurrentLeaderEpoch(view.partition(partition).leaderEpoch());
-        if (question instanceof AtOrAfter atOrAfter) {
+        if (spec instanceof AtOrAfter atOrAfter) {
             query.setAtOrAfterMs(atOrAfter.timeMs()).setIsolation(WireIsolation.message(atOrAfter.isolation()));
-        } else if (question instanceof AgeOf ageOf) {
+        } else if (spec instanceof AgeOf ageOf) {
             query.setAgeOfOffset(ageOf.offset());
-        } else if (question instanceof LastOf lastOf) {
+        } else if (spec instanceof LastOf lastOf) {
             query.setLastOfProducer(lastOf.producerName());
-        } else if (question instanceof MaxTimestamp) {
+        } else if (spec instanceof MaxTimestamp) {
             query.setMaxTimestamp(true);
-        } else if (question instanceof Latest latest) {
+        } else if (spec instanceof Latest latest) {
             query.setLatest(true).setIsolation(WireIsolation.message(latest.isolation()));
         } else {
             query.setEarliest(true);
@@ -151,14 +151,14 @@ public final class OffsetLookup {
         return query.build();
     }
 
-    private Calls.Reply<Answer> take(OffsetAnswer answer) {
+    private ClientRpcSender.Reply<Result> take(OffsetAnswer answer) {
         if (answer.hasLeaderHint()) {
             metadata.hint(WireBytes.topicId(answer.getTopicId()), answer.getPartition(), answer.getLeaderHint());
         }
         return answer.hasFailure()
-                ? Calls.Reply.failed(ErrorCodes.read(answer.getFailure()))
-                : new Calls.Reply<>(
-                        new Answer(
+                ? ClientRpcSender.Reply.failed(ErrorCodes.read(answer.getFailure()))
+                : new ClientRpcSender.Reply<>(
+                        new Result(
                                 answer.getOffset(),
                                 answer.getTimestampMs(),
                                 answer.getLeaderEpoch(),

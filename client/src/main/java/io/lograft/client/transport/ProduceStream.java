@@ -27,7 +27,7 @@ import java.util.TreeMap;
  */
 final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private static final int MESSAGE_BYTES_TARGET = 1 << 20;
-    private static final int ANSWERS_ASKED = 64;
+    private static final int RESPONSES_REQUESTED = 64;
 
     /** The external and the advertised address may fail before a relay works, and a channel notes its failure a little late. */
     private static final int PROBES_MAX = 6;
@@ -45,7 +45,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     private boolean isClosed;
 
     /** A batch in flight. */
-    record Sent(PartitionLane lane, ProducerBatch batch, long senderCorrelationId) {}
+    record Sent(ProducerPartitionWriter lane, ProducerBatch batch, long senderCorrelationId) {}
 
     ProduceStream(ProducerRuntime runtime, int broker, Channel channel) {
         this.runtime = runtime;
@@ -58,7 +58,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     }
 
     void open(ClientLoop loop) {
-        if (runtime.settings().sender().isAnswered()) {
+        if (runtime.settings().sender().expectsAcks()) {
             start();
         } else {
             probeRoute(loop, 1);
@@ -67,7 +67,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
 
     /** Batches with acks=none are never sent again, so an empty request finds out whether an address leads to the broker. */
     private void probeRoute(ClientLoop loop, int attempt) {
-        Calls.probe(channel, failure -> loop.execute(() -> onProbed(loop, attempt, failure)));
+        ClientRpcSender.probe(channel, failure -> loop.execute(() -> onProbed(loop, attempt, failure)));
     }
 
     private void onProbed(ClientLoop loop, int attempt, Failure failure) {
@@ -87,14 +87,14 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
                 ProduceServiceGrpc.getProduceMethod(),
                 CallOptions.DEFAULT.withOnReadyThreshold(ClientLoop.ON_READY_THRESHOLD_BYTES));
         call.start(this, new io.grpc.Metadata());
-        call.request(ANSWERS_ASKED);
+        call.request(RESPONSES_REQUESTED);
     }
 
     /** Adds a batch behind all that was added before. */
-    void add(PartitionLane lane, ProducerBatch batch, int leaderEpoch) {
+    void add(ProducerPartitionWriter lane, ProducerBatch batch, int leaderEpoch) {
         ProducerSettings settings = runtime.settings();
         long id = correlationId++;
-        if (settings.sender().isAnswered()) {
+        if (settings.sender().expectsAcks()) {
             sent.put(id, new Sent(lane, batch, batch.correlationId()));
         }
         ProduceBatch.Builder request = ProduceBatch.newBuilder()
@@ -109,7 +109,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
         if (settings.sender().isNamed()) {
             request.setProducerName(settings.name());
             request.setPreviousSequence(batch.previousSequence());
-            request.setFirstSequence(batch.leavesOut() ? batch.firstSequence() : 0);
+            request.setFirstSequence(batch.hasSequenceGaps() ? batch.firstSequence() : 0);
         }
         outbox.add(request.build());
     }
@@ -178,7 +178,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
     @Override
     public void onClose(Status status, io.grpc.Metadata trailers) {
         isClosed = true;
-        Failure failure = Calls.failure(status.asRuntimeException(trailers));
+        Failure failure = ClientRpcSender.failure(status.asRuntimeException(trailers));
         if (!outbox.isEmpty()) {
             runtime.warnIfUnacknowledged(failure);
         }

@@ -2,11 +2,11 @@ package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.NamedStops;
+import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.PartitionSenderEffect;
+import io.lograft.client.core.produce.PartitionSenderEvent;
 import io.lograft.client.core.produce.ProducerBatch;
 import io.lograft.client.core.produce.ProducerIdentity;
-import io.lograft.client.core.produce.SenderEffect;
-import io.lograft.client.core.produce.SenderEvent;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
@@ -44,25 +44,25 @@ public final class ProducerRuntime {
     private static final long FINISH_MS_MAX = 30_000;
 
     private final ClientLoop loop;
-    private final Metadata metadata;
-    private final Connections connections;
+    private final ClientMetadataUpdater metadata;
+    private final ClientConnectionPool connections;
     private final ProducerSettings settings;
     private final ClientObservers observers;
-    private final BufferMemory memory;
-    private final IdentityPool identities;
-    private final Map<String, TopicLanes> topics = new ConcurrentHashMap<>();
-    private final ConcurrentLinkedQueue<PartitionLane> woken = new ConcurrentLinkedQueue<>();
+    private final ProducerBufferMemory memory;
+    private final ProducerIdPool identities;
+    private final Map<String, ProducerTopicWriters> topics = new ConcurrentHashMap<>();
+    private final ConcurrentLinkedQueue<ProducerPartitionWriter> woken = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
-    private final AtomicInteger laneCount = new AtomicInteger();
+    private final AtomicInteger writerCount = new AtomicInteger();
     private final AtomicBoolean isBufferFullScheduled = new AtomicBoolean();
     private final Consumer<ClusterView> onView = this::onView;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
-    private final List<PartitionLane> lanes = new ArrayList<>();
+    private final List<ProducerPartitionWriter> writers = new ArrayList<>();
 
     /** The partitions that have opened a batch since the last linger ended. All are sent when the next one ends. */
-    private final Set<PartitionLane> lingering = new LinkedHashSet<>();
+    private final Set<ProducerPartitionWriter> lingering = new LinkedHashSet<>();
 
     private final List<Flush> flushes = new ArrayList<>();
     /** Written by the loop, and also read by the threads that create partition writers. */
@@ -80,13 +80,13 @@ public final class ProducerRuntime {
     private final Set<TopicId> deletedInTransaction = new HashSet<>();
 
     /** A pending flush, which completes when each partition has finished this many records. */
-    private record Flush(Map<PartitionLane, Long> targets, CompletableFuture<Void> done) {}
+    private record Flush(Map<ProducerPartitionWriter, Long> targets, CompletableFuture<Void> done) {}
 
     ProducerRuntime(
             ClientLoop loop,
-            Metadata metadata,
-            Connections connections,
-            Calls calls,
+            ClientMetadataUpdater metadata,
+            ClientConnectionPool connections,
+            ClientRpcSender calls,
             ProducerSettings settings,
             ClientObservers observers) {
         this.loop = loop;
@@ -94,9 +94,9 @@ public final class ProducerRuntime {
         this.connections = connections;
         this.settings = settings;
         this.observers = observers;
-        this.memory = new BufferMemory(settings.bufferBytes());
-        this.identities = new IdentityPool(
-                loop, calls, this::onIdentity, (lane, denial) -> step(lane, new SenderEvent.Aborted(denial)));
+        this.memory = new ProducerBufferMemory(settings.bufferBytes());
+        this.identities = new ProducerIdPool(
+                loop, calls, this::onIdentity, (lane, denial) -> step(lane, new PartitionSenderEvent.Aborted(denial)));
         loop.execute(() -> metadata.onChange(onView));
         metadata.start();
     }
@@ -105,7 +105,7 @@ public final class ProducerRuntime {
         return settings;
     }
 
-    BufferMemory memory() {
+    ProducerBufferMemory memory() {
         return memory;
     }
 
@@ -114,19 +114,19 @@ public final class ProducerRuntime {
     }
 
     /** Returns the partition writers of a topic, or null while the topic is unknown. */
-    public TopicLanes topic(String name) {
+    public ProducerTopicWriters topic(String name) {
         ClusterView.Topic known = metadata.view().topics().get(name);
-        TopicLanes present = topics.get(name);
+        ProducerTopicWriters present = topics.get(name);
         if (known == null) {
             return null;
         }
         if (present != null
-                && present.serve(known.id())
+                && present.isValidFor(known.id())
                 && present.partitionCount() == known.partitions().size()) {
             return present;
         }
         Failure left = present != null
-                        && !present.serve(known.id())
+                        && !present.isValidFor(known.id())
                         && settings.sender().isNamed()
                 ? endOf(present)
                 : null;
@@ -137,11 +137,11 @@ public final class ProducerRuntime {
      * Ends the previous incarnation of a recreated or restored topic. Returns why a named producer's records failed in
      * it, or null if none did.
      */
-    private Failure endOf(TopicLanes old) {
+    private Failure endOf(ProducerTopicWriters old) {
         CompletableFuture<Failure> first = new CompletableFuture<>();
         Runnable ending = () -> {
-            for (PartitionLane lane : old.all()) {
-                step(lane, SenderEvent.Wake.INSTANCE);
+            for (ProducerPartitionWriter lane : old.all()) {
+                step(lane, PartitionSenderEvent.Wake.INSTANCE);
             }
             first.complete(old.all().stream()
                     .map(lane -> lane.stoppedBy)
@@ -167,46 +167,51 @@ public final class ProducerRuntime {
 
     private void onBufferFull() {
         isBufferFullScheduled.set(false);
-        stepAll(SenderEvent.BufferFull.INSTANCE);
+        stepAll(PartitionSenderEvent.BufferFull.INSTANCE);
     }
 
     /** Returns the number of partition writers. Thread-safe. */
-    public int laneCount() {
-        return laneCount.get();
+    public int writerCount() {
+        return writerCount.get();
     }
 
-    private TopicLanes grow(ClusterView.Topic topic, TopicLanes old, Failure left) {
-        boolean isSame = old != null && old.serve(topic.id());
-        List<PartitionLane> grown = new ArrayList<>(isSame ? old.all() : List.of());
+    private ProducerTopicWriters grow(ClusterView.Topic topic, ProducerTopicWriters old, Failure left) {
+        boolean isSame = old != null && old.isValidFor(topic.id());
+        List<ProducerPartitionWriter> grown = new ArrayList<>(isSame ? old.all() : List.of());
         for (int i = grown.size(); i < topic.partitions().size(); i++) {
-            PartitionLane lane = new PartitionLane(this, new TopicPartition(topic.name(), i), topic.id());
+            ProducerPartitionWriter lane =
+                    new ProducerPartitionWriter(this, new TopicPartition(topic.name(), i), topic.id());
             grown.add(lane);
             loop.execute(() -> register(lane));
             if (closedBy != null) {
                 lane.close(closedBy); // The loop may have ended, and never see the lane.
             }
         }
-        laneCount.addAndGet(grown.size() - (old == null ? 0 : old.partitionCount()));
-        return new TopicLanes(topic.id(), grown, isSame ? old.stoppedBy() : left);
+        writerCount.addAndGet(grown.size() - (old == null ? 0 : old.partitionCount()));
+        return new ProducerTopicWriters(topic.id(), grown, isSame ? old.stoppedBy() : left);
     }
 
-    private void register(PartitionLane lane) {
-        lanes.add(lane);
+    private void register(ProducerPartitionWriter lane) {
+        writers.add(lane);
         if (closedBy != null) {
             abort(lane);
             return;
         }
-        step(lane, transaction == null ? SenderEvent.Wake.INSTANCE : new SenderEvent.IdentityGranted(transaction));
+        step(
+                lane,
+                transaction == null
+                        ? PartitionSenderEvent.Wake.INSTANCE
+                        : new PartitionSenderEvent.IdentityGranted(transaction));
         flushStreams();
     }
 
-    private void abort(PartitionLane lane) {
+    private void abort(ProducerPartitionWriter lane) {
         lane.close(closedBy);
-        step(lane, new SenderEvent.Aborted(closedBy));
+        step(lane, new PartitionSenderEvent.Aborted(closedBy));
     }
 
     /** Schedules a partition that has new work on the loop. Thread-safe. */
-    void woken(PartitionLane lane) {
+    void woken(ProducerPartitionWriter lane) {
         woken.add(lane);
         if (isWakeScheduled.compareAndSet(false, true)) {
             loop.execute(this::drainWoken);
@@ -215,12 +220,12 @@ public final class ProducerRuntime {
 
     private void drainWoken() {
         isWakeScheduled.set(false);
-        for (PartitionLane lane = woken.poll(); lane != null; lane = woken.poll()) {
+        for (ProducerPartitionWriter lane = woken.poll(); lane != null; lane = woken.poll()) {
             lane.clearWoken();
             if (lingers()) {
                 lingering.add(lane);
             }
-            step(lane, SenderEvent.Wake.INSTANCE);
+            step(lane, PartitionSenderEvent.Wake.INSTANCE);
         }
         flushStreams();
     }
@@ -229,23 +234,23 @@ public final class ProducerRuntime {
         return settings.sender().lingerMinMs() > 0;
     }
 
-    private void onTimer(PartitionLane lane, long timeMs) {
+    private void onTimer(ProducerPartitionWriter lane, long timeMs) {
         if (lingers() && lane.sender.endsLingerAt(timeMs)) {
-            List<PartitionLane> leaving = List.copyOf(lingering);
+            List<ProducerPartitionWriter> leaving = List.copyOf(lingering);
             lingering.clear();
-            leaving.forEach(each -> step(each, SenderEvent.OthersLeave.INSTANCE));
+            leaving.forEach(each -> step(each, PartitionSenderEvent.OtherLingerEnded.INSTANCE));
         }
-        step(lane, SenderEvent.Wake.INSTANCE);
+        step(lane, PartitionSenderEvent.Wake.INSTANCE);
         flushStreams();
     }
 
     /** For each partition whose records are stuck, the reason that a broker gave last. */
-    public CompletableFuture<Map<TopicPartition, Failure>> holdUps() {
+    public CompletableFuture<Map<TopicPartition, Failure>> blockedReasons() {
         CompletableFuture<Map<TopicPartition, Failure>> found = new CompletableFuture<>();
         loop.execute(() -> {
             Map<TopicPartition, Failure> all = new HashMap<>();
-            for (PartitionLane lane : lanes) {
-                Failure reason = lane.sender.holdUp();
+            for (ProducerPartitionWriter lane : writers) {
+                Failure reason = lane.sender.blockedReason();
                 if (reason != null) {
                     all.put(lane.partition(), reason);
                 }
@@ -259,12 +264,12 @@ public final class ProducerRuntime {
     public CompletableFuture<Void> flush() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.execute(() -> {
-            Map<PartitionLane, Long> targets = new HashMap<>();
-            for (PartitionLane lane : lanes) {
+            Map<ProducerPartitionWriter, Long> targets = new HashMap<>();
+            for (ProducerPartitionWriter lane : writers) {
                 targets.put(lane, lane.closeOpen());
             }
             flushes.add(new Flush(targets, done));
-            stepAll(SenderEvent.Wake.INSTANCE);
+            stepAll(PartitionSenderEvent.Wake.INSTANCE);
             completeFlushes();
         });
         return loop.orAtEnd(done, null);
@@ -286,7 +291,7 @@ public final class ProducerRuntime {
         loop.execute(() -> {
             transaction = identity;
             deletedInTransaction.clear();
-            stepAll(new SenderEvent.IdentityGranted(identity));
+            stepAll(new PartitionSenderEvent.IdentityGranted(identity));
             begun.complete(null);
         });
         // A record that is added before the senders know would leave under the former identity.
@@ -295,7 +300,7 @@ public final class ProducerRuntime {
 
     /** Fails all records that are not acknowledged yet. */
     public void failWaiting(Failure failure) {
-        loop.execute(() -> stepAll(new SenderEvent.Aborted(failure)));
+        loop.execute(() -> stepAll(new PartitionSenderEvent.Aborted(failure)));
     }
 
     /** True once closing is over. */
@@ -308,11 +313,11 @@ public final class ProducerRuntime {
             return;
         }
         closedBy = new Failure(ErrorCode.UNAVAILABLE, "the producer is closed");
-        metadata.forget(onView);
+        metadata.removeListener(onView);
         identities.close();
-        List.copyOf(lanes).forEach(this::abort);
+        List.copyOf(writers).forEach(this::abort);
         completeFlushes();
-        if (settings.sender().isAnswered() || streams.isEmpty()) {
+        if (settings.sender().expectsAcks() || streams.isEmpty()) {
             end();
         } else {
             List.copyOf(streams.values()).forEach(ProduceStream::finish);
@@ -326,30 +331,30 @@ public final class ProducerRuntime {
     }
 
     private void onView(ClusterView view) {
-        stepAll(SenderEvent.Wake.INSTANCE);
+        stepAll(PartitionSenderEvent.Wake.INSTANCE);
     }
 
-    private void onIdentity(PartitionLane lane, ProducerIdentity identity) {
-        step(lane, new SenderEvent.IdentityGranted(identity));
+    private void onIdentity(ProducerPartitionWriter lane, ProducerIdentity identity) {
+        step(lane, new PartitionSenderEvent.IdentityGranted(identity));
         flushStreams();
     }
 
     /** Handles the broker's result for a batch. The caller flushes the streams afterwards. */
     void onResult(ProduceStream.Sent sent, ProduceResult result) {
-        PartitionLane lane = sent.lane();
+        ProducerPartitionWriter lane = sent.lane();
         if (result.hasLeaderHint()) {
             metadata.hint(lane.topicId(), lane.partition().partition(), result.getLeaderHint());
         }
-        if (result.getTakesFirstSequence() && settings.sender().isNamed() && !lane.sender.takesGaps()) {
-            step(lane, SenderEvent.TakesGaps.INSTANCE);
+        if (result.getTakesFirstSequence() && settings.sender().isNamed() && !lane.sender.supportsGaps()) {
+            step(lane, PartitionSenderEvent.GapsSupported.INSTANCE);
         }
         if (result.hasFailure()) {
             Failure failure = ErrorCodes.read(result.getFailure())
                     .naming(lane.topicId(), lane.partition().topic());
-            observers.tell(observer -> observer.batchRefused(failure.code()));
+            observers.notifyEach(observer -> observer.batchRefused(failure.code()));
             step(
                     lane,
-                    new SenderEvent.Refused(
+                    new PartitionSenderEvent.Refused(
                             sent.batch(), sent.senderCorrelationId(), failure, result.getRefusedRecordCount()));
             return;
         }
@@ -361,7 +366,7 @@ public final class ProducerRuntime {
                 result.getReplicasHolding(),
                 result.getReplicasFlushed(),
                 result.getDuplicate());
-        step(lane, new SenderEvent.Acknowledged(sent.batch(), ack));
+        step(lane, new PartitionSenderEvent.Acknowledged(sent.batch(), ack));
     }
 
     /** Handled as a task of its own, because a stream may end while a step is being carried out. */
@@ -369,8 +374,9 @@ public final class ProducerRuntime {
         loop.execute(() -> {
             if (failure.code() == ErrorCode.UNAUTHENTICATED) {
                 // A broker returns this error before it reads any batch, and would return it on the next stream too.
-                unanswered.forEach(sent ->
-                        step(sent.lane(), new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure)));
+                unanswered.forEach(sent -> step(
+                        sent.lane(),
+                        new PartitionSenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure)));
             }
             onUnawaited(failure);
             onStreamClosed(stream, failure);
@@ -378,7 +384,7 @@ public final class ProducerRuntime {
     }
 
     void onThrottled(int broker) {
-        List.copyOf(lanes).forEach(lane -> step(lane, new SenderEvent.Throttled(broker)));
+        List.copyOf(writers).forEach(lane -> step(lane, new PartitionSenderEvent.Throttled(broker)));
     }
 
     /** Logs denials and overload with acks=none, because no callback can report them. */
@@ -390,7 +396,7 @@ public final class ProducerRuntime {
 
     /** Logs that batches did not reach their partition, if acks=none keeps them from being sent again. */
     void warnIfUnacknowledged(Failure failure) {
-        if (!settings.sender().isAnswered() && ClientLoop.nowMs() >= nextWarningMs) {
+        if (!settings.sender().expectsAcks() && ClientLoop.nowMs() >= nextWarningMs) {
             nextWarningMs = ClientLoop.nowMs() + WARN_AGAIN_MS;
             LOG.warn("records without acknowledgements are lost: {}", failure);
         }
@@ -398,14 +404,14 @@ public final class ProducerRuntime {
 
     private void onStreamClosed(ProduceStream stream, Failure failure) {
         streams.remove(stream.broker(), stream);
-        stepAll(new SenderEvent.StreamBroken(stream.broker(), failure));
+        stepAll(new PartitionSenderEvent.StreamBroken(stream.broker(), failure));
         if (closedBy != null && streams.isEmpty()) {
             ended.complete(null);
         }
     }
 
-    private void stepAll(SenderEvent event) {
-        for (PartitionLane lane : List.copyOf(lanes)) {
+    private void stepAll(PartitionSenderEvent event) {
+        for (ProducerPartitionWriter lane : List.copyOf(writers)) {
             step(lane, event);
         }
         flushStreams();
@@ -418,8 +424,8 @@ public final class ProducerRuntime {
     }
 
     @SuppressWarnings("ReferenceEquality") // A view is compared with itself only: is it another one than seen before?
-    private void step(PartitionLane lane, SenderEvent event) {
-        List<SenderEffect> effects = new ArrayList<>();
+    private void step(ProducerPartitionWriter lane, PartitionSenderEvent event) {
+        List<PartitionSenderEffect> effects = new ArrayList<>();
         long nowMs = ClientLoop.nowMs();
         ClusterView view = metadata.view();
         if (lane.seenView != view && !view.isEmpty()) {
@@ -428,7 +434,7 @@ public final class ProducerRuntime {
         }
         lane.sender.on(event, nowMs, effects);
         boolean isSomethingDone = false;
-        for (SenderEffect effect : effects) {
+        for (PartitionSenderEffect effect : effects) {
             isSomethingDone |= execute(lane, effect, nowMs);
         }
         if (isSomethingDone && !flushes.isEmpty()) {
@@ -436,7 +442,7 @@ public final class ProducerRuntime {
         }
     }
 
-    private SenderEvent leaderNow(PartitionLane lane, ClusterView view) {
+    private PartitionSenderEvent leaderNow(ProducerPartitionWriter lane, ClusterView view) {
         ClusterView.Topic topic = view.topics().get(lane.partition().topic());
         if (topic == null || !topic.id().equals(lane.topicId()) || deletedInTransaction.contains(lane.topicId())) {
             Failure gone = new Failure(
@@ -446,21 +452,21 @@ public final class ProducerRuntime {
                 deletedInTransaction.add(lane.topicId());
             }
             lane.close(gone);
-            lanes.remove(lane);
+            writers.remove(lane);
             lingering.remove(lane);
-            return new SenderEvent.TopicGone(gone);
+            return new PartitionSenderEvent.TopicGone(gone);
         }
         ClusterView.Partition now = topic.partitions().get(lane.partition().partition());
-        return new SenderEvent.LeaderIs(now.leader(), now.leaderEpoch());
+        return new PartitionSenderEvent.LeaderIs(now.leader(), now.leaderEpoch());
     }
 
     /** Carries out an effect; true if it ended a batch. */
-    private boolean execute(PartitionLane lane, SenderEffect effect, long nowMs) {
-        if (effect instanceof SenderEffect.Send send) {
+    private boolean execute(ProducerPartitionWriter lane, PartitionSenderEffect effect, long nowMs) {
+        if (effect instanceof PartitionSenderEffect.Send send) {
             stream(send.broker()).add(lane, send.batch(), send.leaderEpoch());
-        } else if (effect instanceof SenderEffect.Acknowledge acknowledge) {
+        } else if (effect instanceof PartitionSenderEffect.Acknowledge acknowledge) {
             ProducerBatch batch = acknowledge.batch();
-            observers.tell(observer -> observer.batchAcknowledged(
+            observers.notifyEach(observer -> observer.batchAcknowledged(
                     lane.partition().topic(),
                     batch.recordCount(),
                     batch.bytes().length,
@@ -469,30 +475,31 @@ public final class ProducerRuntime {
             done(lane, batch);
             batch.acknowledge(acknowledge.ack());
             return true;
-        } else if (effect instanceof SenderEffect.Fail fail) {
-            if (lane.stoppedBy == null && NamedStops.isCausedBy(fail.failure().code())) {
+        } else if (effect instanceof PartitionSenderEffect.Fail fail) {
+            if (lane.stoppedBy == null
+                    && NamedProducerFailures.blocksLaterRecords(fail.failure().code())) {
                 lane.stoppedBy = fail.failure();
             }
             done(lane, fail.batch());
             fail.batch().fail(fail.failure());
             return true;
-        } else if (effect instanceof SenderEffect.AskIdentity && transaction == null) {
+        } else if (effect instanceof PartitionSenderEffect.RequestIdentity && transaction == null) {
             // In a transaction, a partition gets its identity when it is registered.
 
-            loop.execute(() -> identities.ask(lane));
-        } else if (effect instanceof SenderEffect.WakeAt wakeAt) {
+            loop.execute(() -> identities.request(lane));
+        } else if (effect instanceof PartitionSenderEffect.WakeAt wakeAt) {
             loop.schedule(() -> onTimer(lane, wakeAt.timeMs()), Math.max(1, wakeAt.timeMs() - nowMs));
-        } else if (effect instanceof SenderEffect.Stop stop) {
+        } else if (effect instanceof PartitionSenderEffect.Stop stop) {
             lane.stop(stop.failure());
             lane.stoppedBy = lane.stoppedBy == null ? stop.failure() : lane.stoppedBy;
-            loop.execute(() -> step(lane, SenderEvent.Wake.INSTANCE));
-        } else if (effect instanceof SenderEffect.SuspectBroker) {
-            metadata.suspect();
+            loop.execute(() -> step(lane, PartitionSenderEvent.Wake.INSTANCE));
+        } else if (effect instanceof PartitionSenderEffect.SuspectBroker) {
+            metadata.suspectStale();
         }
         return false;
     }
 
-    private void done(PartitionLane lane, ProducerBatch batch) {
+    private void done(ProducerPartitionWriter lane, ProducerBatch batch) {
         lane.done(batch.recordCount());
         memory.release(batch.reservedBytes());
     }

@@ -1,6 +1,6 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.produce.SenderConfig;
+import io.lograft.client.core.produce.PartitionSenderConfig;
 import io.lograft.proto.v1.Acks;
 import io.lograft.record.Compression;
 
@@ -15,7 +15,7 @@ import io.lograft.record.Compression;
  * @param transactionalId empty for a producer without transactions
  */
 public record ProducerSettings(
-        SenderConfig sender,
+        PartitionSenderConfig sender,
         Acks acks,
         Compression compression,
         int compressionLevel,

@@ -21,12 +21,12 @@ public final class Session implements AutoCloseable {
 
     private final ClientLoop loop;
     private final ClientObservers observers = new ClientObservers();
-    private final Connections connections;
-    private final Metadata metadata;
-    private final Calls calls;
+    private final ClientConnectionPool connections;
+    private final ClientMetadataUpdater metadata;
+    private final ClientRpcSender calls;
     private final OffsetLookup offsets;
 
-    private final LogTransfers transfers;
+    private final AppendAtOffsetSender transfers;
     private final boolean isEncrypted;
     private final long connectTimeoutMs;
     private final boolean ownsLoop;
@@ -37,11 +37,11 @@ public final class Session implements AutoCloseable {
         ownsLoop = true;
         loop = new ClientLoop();
         isEncrypted = security.isEncrypted();
-        connections = new Connections(loop, bootstrap, security);
-        metadata = new Metadata(loop, connections);
-        calls = new Calls(loop, metadata, connections, connectTimeoutMs);
+        connections = new ClientConnectionPool(loop, bootstrap, security);
+        metadata = new ClientMetadataUpdater(loop, connections);
+        calls = new ClientRpcSender(loop, metadata, connections, connectTimeoutMs);
         offsets = new OffsetLookup(calls, metadata);
-        transfers = new LogTransfers(loop, metadata, connections);
+        transfers = new AppendAtOffsetSender(loop, metadata, connections);
     }
 
     /** Shares the loop, connections and metadata of another session, and adds headers to its own calls. */
@@ -50,26 +50,26 @@ public final class Session implements AutoCloseable {
         ownsLoop = false;
         loop = shared.loop;
         isEncrypted = shared.isEncrypted;
-        connections = new Connections(shared.connections, headers);
+        connections = new ClientConnectionPool(shared.connections, headers);
         metadata = shared.metadata;
-        calls = new Calls(loop, metadata, connections, connectTimeoutMs);
+        calls = new ClientRpcSender(loop, metadata, connections, connectTimeoutMs);
         offsets = new OffsetLookup(calls, metadata);
-        transfers = new LogTransfers(loop, metadata, connections);
+        transfers = new AppendAtOffsetSender(loop, metadata, connections);
     }
 
     public ClientLoop loop() {
         return loop;
     }
 
-    public Connections connections() {
+    public ClientConnectionPool connections() {
         return connections;
     }
 
-    public Metadata metadata() {
+    public ClientMetadataUpdater metadata() {
         return metadata;
     }
 
-    public Calls calls() {
+    public ClientRpcSender calls() {
         return calls;
     }
 
@@ -77,36 +77,38 @@ public final class Session implements AutoCloseable {
         return offsets;
     }
 
-    public LogTransfers transfers() {
+    public AppendAtOffsetSender transfers() {
         return transfers;
     }
 
     /**
-     * Waits for a topic like {@link Metadata#await}. The metadata omits topics that the user may not see, so this also
-     * requests it by name. An authorization error ends the wait with an empty view.
+     * Waits for a topic like {@link ClientMetadataUpdater#await}. The metadata omits topics that the user may not see,
+     * so this also requests it by name. An authorization error ends the wait with an empty view.
      */
-    public CompletableFuture<Calls.Reply<ClusterView>> awaitTopic(String topic, long timeoutMs, long timeoutMsMax) {
-        CompletableFuture<Calls.Reply<ClusterView>> known =
+    public CompletableFuture<ClientRpcSender.Reply<ClusterView>> awaitTopic(
+            String topic, long timeoutMs, long timeoutMsMax) {
+        CompletableFuture<ClientRpcSender.Reply<ClusterView>> known =
                 metadata.await(view -> view.topics().containsKey(topic), timeoutMs, timeoutMsMax);
         if (isEncrypted) {
             DescribeTopicsRequest request =
                     DescribeTopicsRequest.newBuilder().addNames(topic).build();
             calls.anyBroker(
-                    new Calls.Question<>(MetadataServiceGrpc.getDescribeTopicsMethod(), request, Session::refusal),
+                    new ClientRpcSender.Request<>(
+                            MetadataServiceGrpc.getDescribeTopicsMethod(), request, Session::refusal),
                     timeoutMs,
                     reply -> {
                         if (reply.failure() != null && reply.failure().code().isDenial()) {
-                            known.complete(new Calls.Reply<>(ClusterView.EMPTY, reply.failure()));
+                            known.complete(new ClientRpcSender.Reply<>(ClusterView.EMPTY, reply.failure()));
                         }
                     });
         }
         return known;
     }
 
-    private static Failure refusal(DescribeTopicsResponse answer) {
-        return answer.getTopicsList().stream()
-                .filter(told -> told.hasFailure())
-                .map(told -> ErrorCodes.read(told.getFailure()))
+    private static Failure refusal(DescribeTopicsResponse response) {
+        return response.getTopicsList().stream()
+                .filter(description -> description.hasFailure())
+                .map(description -> ErrorCodes.read(description.getFailure()))
                 .findFirst()
                 .orElse(null);
     }

@@ -15,8 +15,8 @@ class WarningScheduleTest {
         assertThat(at(0, "a")).isEmpty();
         assertThat(at(WarningSchedule.LASTING_MS, "a", "b")).containsExactly("a");
         assertThat(at(2 * WarningSchedule.LASTING_MS, "a", "b")).containsExactly("b");
-        assertThat(at(WarningSchedule.AGAIN_MS, "a", "b")).isEmpty();
-        assertThat(at(WarningSchedule.LASTING_MS + WarningSchedule.AGAIN_MS, "a", "b"))
+        assertThat(at(WarningSchedule.REPEAT_INTERVAL_MS, "a", "b")).isEmpty();
+        assertThat(at(WarningSchedule.LASTING_MS + WarningSchedule.REPEAT_INTERVAL_MS, "a", "b"))
                 .containsExactly("a");
     }
 

@@ -24,7 +24,7 @@ class WireMetadataTest {
     private List<Integer> asked() {
         Map<Integer, ClusterView.Broker> brokers = WireMetadata.update(message.build()).brokers().stream()
                 .collect(Collectors.toMap(ClusterView.Broker::id, broker -> broker));
-        return new ClusterView("c", 1, 1, brokers, Map.of()).answeringBrokers();
+        return new ClusterView("c", 1, 1, brokers, Map.of()).responsiveBrokers();
     }
 
     @Test

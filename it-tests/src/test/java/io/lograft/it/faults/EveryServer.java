@@ -1,6 +1,6 @@
 package io.lograft.it.faults;
 
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.hosts.Hosts;
 import io.lograft.it.remote.S3Server;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What {@link EveryLoad} runs on: brokers with TLS, passwords and ACLs, a bucket, and an open cluster to mirror. */
-record EveryServer(ClusterProcesses brokers, S3Server bucket, SecurityDirectory security) {
+record EveryServer(ClusterProcesses brokers, S3Server bucket, CertificateAuthorityDirectory security) {
     private static final String USER = "application";
     /** Retention and compaction are at work all the time. */
     private static final List<String> SETTINGS = List.of(
@@ -38,7 +38,8 @@ record EveryServer(ClusterProcesses brokers, S3Server bucket, SecurityDirectory 
         bucket.start(directory);
         source.start(directory.resolve("source"), "security.mode=open", "offsets.topic.num.partitions=1");
 
-        EveryServer servers = new EveryServer(brokers, bucket, new SecurityDirectory(directory.resolve("security")));
+        EveryServer servers =
+                new EveryServer(brokers, bucket, new CertificateAuthorityDirectory(directory.resolve("security")));
         String hosts = brokers.ids().stream()
                 .map(id -> id + "@" + brokers.address(id).replaceFirst(":.*", ""))
                 .collect(Collectors.joining(","));

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.client.Lograft;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.ReplicaFiles;
@@ -143,7 +143,7 @@ class EverythingSoakTest {
         report.add("security", () -> auditAcls(user));
     }
 
-    private String auditBucket(SecureUser administrator) throws StoreException {
+    private String auditBucket(SecureUser administrator) throws ObjectStoreException {
         administrator.operator().runs("storage verify");
         List<ObjectStore.Listed> objects = new ArrayList<>();
         try (ObjectStore store = bucket.store()) {

@@ -6,7 +6,7 @@ import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.broker.log.journal.DirectoryJournals;
-import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
@@ -106,7 +106,7 @@ class JournalRecoveryTest {
         DirectoryJournals journals = new DirectoryJournals(store);
         int count = 0;
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            for (JournalMark mark : JournalMark.among(store.list(TOPIC + "-" + partition))) {
+            for (JournaledSegmentMark mark : JournaledSegmentMark.among(store.list(TOPIC + "-" + partition))) {
                 String path = String.format(Locale.ROOT, "%s-%d/%020d.log", TOPIC, partition, mark.segmentBase());
                 try (LogFile segment = store.open(path, FileStore.OpenMode.WRITE)) {
                     List<Integer> positions = new ArrayList<>();

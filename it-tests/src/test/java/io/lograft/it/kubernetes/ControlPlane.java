@@ -1,6 +1,6 @@
 package io.lograft.it.kubernetes;
 
-import io.lograft.cli.security.Issuer;
+import io.lograft.cli.security.CertificateIssuer;
 import io.lograft.client.tls.Pem;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Shell;
@@ -73,7 +73,7 @@ final class ControlPlane implements AutoCloseable {
     }
 
     private void writeCredentials() throws IOException {
-        KeyPair keys = Issuer.newKeys();
+        KeyPair keys = CertificateIssuer.newKeys();
         Files.writeString(
                 directory.resolve("account.key"),
                 Pem.block("PRIVATE KEY", keys.getPrivate().getEncoded()));

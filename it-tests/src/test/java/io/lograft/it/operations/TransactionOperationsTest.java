@@ -3,7 +3,7 @@ package io.lograft.it.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.cli.ResultStream;
+import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.kafka.KafkaTools;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
@@ -187,7 +187,7 @@ class TransactionOperationsTest {
         int status = KafkaTools.run(
                 List.of(line.split(" ", -1)),
                 Map.of(),
-                ResultStream.to(out),
+                CommandOutputStream.to(out),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
         return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8))
                 .orFail();

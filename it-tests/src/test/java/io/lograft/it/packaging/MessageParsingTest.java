@@ -35,30 +35,30 @@ final class MessageParsingTest {
 
     /** The files that match, each with the text that it works on. None searches for Lograft's own wording. */
     private static final Map<String, String> ALLOWED = Map.ofEntries(
-            Map.entry("ArrivingRequests.java", "characters that cannot be shown"),
+            Map.entry("GrpcInboundRequestLimiter.java", "characters that cannot be shown"),
             Map.entry("BrokerMain.java", "characters that cannot be shown"),
             Map.entry("BrokerProbe.java", "the operating system"),
-            Map.entry("Calls.java", "the operating system"),
+            Map.entry("ClientRpcSender.java", "the operating system"),
             Map.entry("DiskFault.java", "the operating system"),
             Map.entry("GrpcErrors.java", "gRPC"),
-            Map.entry("HostChannels.java", "gRPC"),
-            Map.entry("HttpRegistry.java", "the JDK"),
+            Map.entry("GrpcChannelBuilders.java", "gRPC"),
+            Map.entry("SchemaRegistryHttpClient.java", "the JDK"),
             Map.entry("JsonBodies.java", "Jackson"),
-            Map.entry("JsonFile.java", "Gson"),
-            Map.entry("JsonText.java", "Gson"),
+            Map.entry("JsonFileReader.java", "Gson"),
+            Map.entry("CanonicalJson.java", "Gson"),
             Map.entry("LocalCluster.java", "the marker of the error line in a process's output"),
             Map.entry("Main.java", "gRPC"),
-            Map.entry("Mechanisms.java", "a SASL message"),
+            Map.entry("SaslMechanisms.java", "a SASL message"),
             Map.entry("MetadataQuorum.java", "Ratis"),
             Map.entry("NioFileStore.java", "the operating system"),
-            Map.entry("PartitionFile.java", "Gson"),
+            Map.entry("PartitionJsonFileParser.java", "Gson"),
             Map.entry("RecordDecoding.java", "characters that cannot be shown"),
-            Map.entry("ResultStream.java", "the operating system"),
+            Map.entry("CommandOutputStream.java", "the operating system"),
             Map.entry("ScramExchange.java", "a SASL message"),
-            Map.entry("SignInWarnings.java", "characters that cannot be shown"),
-            Map.entry("SourceProperties.java", "Kafka's client"),
-            Map.entry("UnresolvedNames.java", "gRPC"),
-            Map.entry("WrongUsage.java", "picocli"));
+            Map.entry("AuthenticationFailureLogger.java", "characters that cannot be shown"),
+            Map.entry("MirrorSourceClientConfig.java", "Kafka's client"),
+            Map.entry("DnsFailureLogFilter.java", "gRPC"),
+            Map.entry("UsageErrorFormatter.java", "picocli"));
 
     @Test
     void onlyTheListedFilesLookIntoMessages() throws IOException {

@@ -1,8 +1,8 @@
 package io.lograft.it.remote;
 
-import io.lograft.broker.app.remote.ObjectStores;
+import io.lograft.broker.app.remote.ObjectStoreFactory;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.hosts.Commands;
 import io.lograft.testing.FreePorts;
@@ -86,8 +86,8 @@ public final class S3Server implements AfterEachCallback {
         return Stream.concat(own, Stream.of(more)).toArray(String[]::new);
     }
 
-    public S3Access access() {
-        return new S3Access(
+    public S3ConnectionSettings access() {
+        return new S3ConnectionSettings(
                 Optional.of("http://" + host + ":" + port),
                 Optional.empty(),
                 Optional.of("file:" + home.resolve("credentials")));
@@ -125,7 +125,7 @@ public final class S3Server implements AfterEachCallback {
 
     /** The objects as the brokers see them. The caller closes it. */
     public ObjectStore store() {
-        return ObjectStores.open(URL, access());
+        return ObjectStoreFactory.open(URL, access());
     }
 
     /** Ends the process without warning. */
@@ -178,7 +178,7 @@ public final class S3Server implements AfterEachCallback {
 
     /** SeaweedFS answers before it has a volume to write to. */
     private void awaitWrites() {
-        try (ObjectStore probes = ObjectStores.open("s3://" + BUCKET + "/probes", access())) {
+        try (ObjectStore probes = ObjectStoreFactory.open("s3://" + BUCKET + "/probes", access())) {
             await(() -> probes.put("ready", List.of(ByteBuffer.allocate(4096))));
         }
     }

@@ -3,11 +3,11 @@ package io.lograft.it.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.app.remote.ObjectStores;
+import io.lograft.broker.app.remote.ObjectStoreFactory;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreContract;
-import io.lograft.broker.remote.store.S3Access;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,7 +48,7 @@ abstract class S3ServerContract extends ObjectStoreContract {
 
     @BeforeEach
     void open() {
-        store = ObjectStores.open(S3Server.URL + "/a b+ü/" + UUID.randomUUID() + "/", server.access());
+        store = ObjectStoreFactory.open(S3Server.URL + "/a b+ü/" + UUID.randomUUID() + "/", server.access());
     }
 
     @AfterEach
@@ -62,7 +62,7 @@ abstract class S3ServerContract extends ObjectStoreContract {
     }
 
     @Test
-    void listsAndDeletesPageByPage() throws StoreException {
+    void listsAndDeletesPageByPage() throws ObjectStoreException {
         List<String> keys = IntStream.range(0, TestSize.of(20, ObjectStore.KEYS_MAX + 50))
                 .mapToObj("t/%04d"::formatted)
                 .toList();
@@ -85,7 +85,7 @@ abstract class S3ServerContract extends ObjectStoreContract {
 
     @Test
     void namesAWrongBucket() {
-        try (ObjectStore wrong = ObjectStores.open("s3://absent", server.access())) {
+        try (ObjectStore wrong = ObjectStoreFactory.open("s3://absent", server.access())) {
             assertThatThrownBy(() -> wrong.get("a")).hasMessageContaining("the bucket absent does not exist");
         }
     }
@@ -93,9 +93,10 @@ abstract class S3ServerContract extends ObjectStoreContract {
     @Test
     void namesAWrongKeyAndTakesTheRightOneFromTheSameFile(@TempDir Path directory) throws Exception {
         Path keys = directory.resolve("keys");
-        S3Access access = new S3Access(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
+        S3ConnectionSettings access =
+                new S3ConnectionSettings(server.access().endpoint(), Optional.empty(), Optional.of("file:" + keys));
         List<ByteBuffer> large = List.of(ByteBuffer.allocate(8 << 20));
-        try (ObjectStore changing = ObjectStores.open(S3Server.URL + "/keys", access)) {
+        try (ObjectStore changing = ObjectStoreFactory.open(S3Server.URL + "/keys", access)) {
             Files.writeString(keys, "unknown:hunter22");
             assertThatThrownBy(() -> changing.list("", "")).hasMessageContaining("does not know the access key");
 

@@ -3,7 +3,7 @@ package io.lograft.it.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
@@ -144,7 +144,7 @@ class StorageCommandsTest {
 
     @Test
     @Order(4)
-    void verifyFindsMissingDamagedAndLeftoverObjects() throws StoreException {
+    void verifyFindsMissingDamagedAndLeftoverObjects() throws ObjectStoreException {
         try (ObjectStore store = s3.store()) {
             String missing = firstObject(store, 0);
             String damaged = firstObject(store, 1);
@@ -169,7 +169,7 @@ class StorageCommandsTest {
         }
     }
 
-    private String firstObject(ObjectStore store, int partition) throws StoreException {
+    private String firstObject(ObjectStore store, int partition) throws ObjectStoreException {
         return store.list(clusterId + "/", "").stream()
                 .map(ObjectStore.Listed::key)
                 .filter(key -> key.matches(".*/" + partition + "/0{20}-.*\\.log"))

@@ -3,8 +3,8 @@ package io.lograft.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.lograft.cli.security.HolderFiles;
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
+import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
@@ -102,10 +102,10 @@ class BecomingSecureTest {
 
     private void replaceCertificates(Lograft own, RecordLoad load, GeneratedClientLoad generated) throws Exception {
         renew("--keep-keys");
-        HolderFiles former = new HolderFiles(root.resolve("former"));
+        CredentialFiles former = new CredentialFiles(root.resolve("former"));
         admin.runs("security user add admin --certificate --out " + former.directory());
         renew("--ca begin");
-        former.trust(new SecurityDirectory(files).trusted());
+        former.writeTrustedAuthorities(new CertificateAuthorityDirectory(files).trusted());
         // Kafka's clients read their files once, so these begin when both authorities are in them.
         admin.runs("security user add kafka --generate");
         admin.runs("security role add admin kafka");

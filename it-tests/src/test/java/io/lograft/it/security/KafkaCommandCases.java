@@ -3,7 +3,7 @@ package io.lograft.it.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.ResultStream;
+import io.lograft.cli.CommandOutputStream;
 import io.lograft.cli.kafka.KafkaTools;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.tls.TlsFiles;
@@ -161,7 +161,8 @@ abstract class KafkaCommandCases {
         List<String> words = new ArrayList<>(List.of(("kafka-" + line).split(" ", -1)));
         words.addAll(List.of("--bootstrap-server", bootstrap, "--command-config", settings.toString()));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        int status = KafkaTools.run(words, Map.of(), ResultStream.to(bytes), new PrintStream(bytes, true, UTF_8));
+        int status =
+                KafkaTools.run(words, Map.of(), CommandOutputStream.to(bytes), new PrintStream(bytes, true, UTF_8));
         printed = bytes.toString(UTF_8);
         return status;
     }

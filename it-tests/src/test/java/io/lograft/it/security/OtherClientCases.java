@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JOSEException;
-import io.lograft.cli.security.HolderFiles;
+import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.MissingProgram;
@@ -133,7 +133,7 @@ abstract class OtherClientCases {
     @Test
     void olderAndNewerJavaClients() throws Exception {
         ExampleClients.buildOrSkip("java");
-        Path byPassword = cluster.userWithTopic("versions").resolve(HolderFiles.KAFKA_SETTINGS);
+        Path byPassword = cluster.userWithTopic("versions").resolve(CredentialFiles.KAFKA_SETTINGS);
         for (String version : List.of("2.1.1", "3.9.2", "4.4.0")) {
             Path settings = version.equals("2.1.1") ? withKeyStore(cluster.certified("versions")) : byPassword;
             String classes = Shell.ROOT.resolve("it-tests/target/test-classes")

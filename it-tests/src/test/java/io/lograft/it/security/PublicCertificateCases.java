@@ -2,8 +2,8 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.security.HolderFiles;
-import io.lograft.cli.security.Issuer;
+import io.lograft.cli.security.CertificateIssuer;
+import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.tls.PublicFiles;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 abstract class PublicCertificateCases {
     private final SecureCluster cluster = SecureClusterTest.cluster();
     private final Path directory = cluster.files.broker(1);
-    private Issuer publicAuthority;
+    private CertificateIssuer publicAuthority;
 
     @AfterEach
     void removeIt() throws Exception {
@@ -38,13 +38,13 @@ abstract class PublicCertificateCases {
 
     @Test
     void clientsAreShownItForItsHostsAndTheSdkKeepsTheBrokersOwn() throws Exception {
-        publicAuthority = Issuer.create();
+        publicAuthority = CertificateIssuer.create();
         TlsFiles.Own pair = publicAuthority.broker(
                 9,
                 List.of("*.example.com", "localhost"),
-                Issuer.newKeys(),
-                Issuer.Validity.lasting(Duration.ofDays(90)));
-        new HolderFiles(directory, "public").hold(pair);
+                CertificateIssuer.newKeys(),
+                CertificateIssuer.Validity.lasting(Duration.ofDays(90)));
+        new CredentialFiles(directory, "public").writeKeyAndCertificate(pair);
         cluster.awaitSaid("a new public certificate is in use");
         String grpc = cluster.brokers.address(1);
 

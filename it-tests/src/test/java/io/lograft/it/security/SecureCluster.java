@@ -16,8 +16,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.access.AccessEntry;
-import io.lograft.cli.security.HolderFiles;
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
+import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
@@ -47,7 +47,7 @@ final class SecureCluster implements AutoCloseable {
 
     final ClusterProcesses brokers;
     final Path root;
-    final SecurityDirectory files;
+    final CertificateAuthorityDirectory files;
     final Operator operator;
 
     private final ECKey tokenKey = new ECKeyGenerator(Curve.P_256).keyID("one").generate();
@@ -66,7 +66,7 @@ final class SecureCluster implements AutoCloseable {
     SecureCluster(Path root, int count) throws IOException, JOSEException {
         this.root = root;
         brokers = new ClusterProcesses(count).withKafka().withRegistry().withRest();
-        files = new SecurityDirectory(root.resolve("security"));
+        files = new CertificateAuthorityDirectory(root.resolve("security"));
         operator = new Operator(brokers, files.root().toString());
     }
 
@@ -132,8 +132,8 @@ final class SecureCluster implements AutoCloseable {
 
     /** Files with which a client trusts the brokers, and is nobody. */
     Path stranger() throws IOException {
-        HolderFiles holder = new HolderFiles(Files.createTempDirectory(root, "stranger"));
-        holder.trust(files.trusted());
+        CredentialFiles holder = new CredentialFiles(Files.createTempDirectory(root, "stranger"));
+        holder.writeTrustedAuthorities(files.trusted());
         return holder.directory();
     }
 
@@ -156,7 +156,7 @@ final class SecureCluster implements AutoCloseable {
 
     static Map<String, Object> kafkaSettings(ClusterProcesses brokers, Path holder) throws IOException {
         Map<String, Object> settings = new HashMap<>(Utils.propsToMap(
-                Utils.loadProps(holder.resolve(HolderFiles.KAFKA_SETTINGS).toString())));
+                Utils.loadProps(holder.resolve(CredentialFiles.KAFKA_SETTINGS).toString())));
         settings.put("bootstrap.servers", brokers.kafkaBootstrap());
         return settings;
     }

@@ -3,7 +3,7 @@ package io.lograft.it.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
@@ -34,7 +34,7 @@ import javax.net.ssl.TrustManagerFactory;
 public record SecureUser(ClusterProcesses brokers, Path files) {
     /** Has the administrator add a user with a password and without ACLs. */
     public SecureUser addUser(String name) {
-        Path own = new SecurityDirectory(files).user(name);
+        Path own = new CertificateAuthorityDirectory(files).user(name);
         operator().runs("security user add " + name + " --generate --out", own.toString());
         return new SecureUser(brokers, own);
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.lograft.cli.security.HolderFiles;
-import io.lograft.cli.security.Issuer;
+import io.lograft.cli.security.CertificateIssuer;
+import io.lograft.cli.security.CredentialFiles;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
@@ -46,13 +46,14 @@ abstract class SignInCases {
     })
     void aBadCertificateIsRefusedWithItsCause(String name, int fromDay, int untilDay, boolean isForeign, String cause)
             throws Exception {
-        HolderFiles holder = new HolderFiles(cluster.stranger());
+        CredentialFiles holder = new CredentialFiles(cluster.stranger());
         Instant now = Instant.now();
-        holder.hold((isForeign ? Issuer.create() : cluster.files.issuer())
+        holder.writeKeyAndCertificate((isForeign ? CertificateIssuer.create() : cluster.files.issuer())
                 .user(
                         name,
-                        Issuer.newKeys(),
-                        new Issuer.Validity(now.plus(Duration.ofDays(fromDay)), now.plus(Duration.ofDays(untilDay)))));
+                        CertificateIssuer.newKeys(),
+                        new CertificateIssuer.Validity(
+                                now.plus(Duration.ofDays(fromDay)), now.plus(Duration.ofDays(untilDay)))));
         String complaint = "the certificate of CN=" + name + " " + cause;
 
         assertThat(cluster.operator
@@ -67,9 +68,10 @@ abstract class SignInCases {
 
     @Test
     void mappingRulesNameTheUsersOfAnotherAuthority() throws Exception {
-        Issuer company = Issuer.create();
-        HolderFiles carol = new HolderFiles(cluster.stranger());
-        carol.hold(company.user("mapped-carol", Issuer.newKeys(), Issuer.Validity.lasting(Duration.ofDays(1))));
+        CertificateIssuer company = CertificateIssuer.create();
+        CredentialFiles carol = new CredentialFiles(cluster.stranger());
+        carol.writeKeyAndCertificate(company.user(
+                "mapped-carol", CertificateIssuer.newKeys(), CertificateIssuer.Validity.lasting(Duration.ofDays(1))));
         Path trusted = cluster.files.broker(1).resolve("clients-ca.crt");
         Files.writeString(
                 trusted,
@@ -89,8 +91,9 @@ abstract class SignInCases {
 
     @Test
     void aClientRefusesABrokerOfAnotherAuthorityOrHost() throws Exception {
-        HolderFiles distrustful = new HolderFiles(cluster.stranger());
-        distrustful.trust(Issuer.create().authority().chain());
+        CredentialFiles distrustful = new CredentialFiles(cluster.stranger());
+        distrustful.writeTrustedAuthorities(
+                CertificateIssuer.create().authority().chain());
         LograftOptions hasty = LograftOptions.of(cluster.brokers.address(1)).withConnectTimeout(Duration.ZERO);
         try (Lograft client = Lograft.connect(hasty, Credentials.of(distrustful.directory()))) {
             assertThatThrownBy(client.admin()::listTopics)

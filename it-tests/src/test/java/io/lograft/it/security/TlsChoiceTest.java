@@ -2,7 +2,7 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Operator;
 import java.io.IOException;
@@ -28,7 +28,7 @@ class TlsChoiceTest {
 
     @Test
     void everyPortKeepsToTheChosenVersionsAndSuites(@TempDir Path root) throws Exception {
-        SecurityDirectory files = new SecurityDirectory(root.resolve("security"));
+        CertificateAuthorityDirectory files = new CertificateAuthorityDirectory(root.resolve("security"));
         Operator operator = new Operator(brokers, files.root().toString());
         operator.runs("security init");
         brokers.configure(1, "ssl.cipher.suites=" + CHOSEN + "," + OF_TLS_12);

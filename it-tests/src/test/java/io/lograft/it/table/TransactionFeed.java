@@ -2,7 +2,7 @@ package io.lograft.it.table;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lograft.broker.schema.RecordEncoder;
+import io.lograft.broker.schema.SchemaRecordEncoder;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
@@ -32,7 +32,7 @@ final class TransactionFeed implements AutoCloseable {
 
     private final Lograft cluster;
     private final TransactionalProducer producer;
-    private final List<RecordEncoder> versions = new ArrayList<>();
+    private final List<SchemaRecordEncoder> versions = new ArrayList<>();
 
     /** What the reader should print for a value, by its bytes. */
     private final Map<String, String> meanings = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class TransactionFeed implements AutoCloseable {
                     "{'type':'record','name':'Order','fields':[{'name':'text','type':'string'}%s]}"
                             .formatted(more)
                             .replace('\'', '"'));
-            versions.add(RecordEncoder.of(
+            versions.add(SchemaRecordEncoder.of(
                     cluster.admin().schemas(), cluster.admin().schemas().register(TOPIC + "-value", schema), ""));
         }
         producer = cluster.transactionalProducer("feed");

@@ -89,7 +89,7 @@ public final class Lz4Codec implements Codec {
         return new Input(bytes, position, size, false);
     }
 
-    private static final class Input extends BlockInput {
+    private static final class Input extends BlockDecompressingStream {
         private final ByteBuffer source;
         private final boolean verifiesHeader;
         private final LZ4SafeDecompressor decompressor =

@@ -56,7 +56,7 @@ public final class SnappyCodec implements Codec {
         return new Input(bytes, position, size);
     }
 
-    private static final class Input extends BlockInput {
+    private static final class Input extends BlockDecompressingStream {
         private final boolean isBare;
 
         private Input(byte[] bytes, int position, int size) throws IOException {

@@ -31,7 +31,7 @@ final class HealingCodec {
 
     private HealingCodec() {}
 
-    static void write(MetadataCommand.OfHealing command, StoredCommand.Builder stored) {
+    static void write(MetadataCommand.HealingCommand command, StoredCommand.Builder stored) {
         switch (command) {
             case MetadataCommand.MoveReplicas move ->
                 stored.getMoveReplicasBuilder()
@@ -87,16 +87,16 @@ final class HealingCodec {
     }
 
     static HealingState fromProto(StoredHealingState stored) {
-        ProtoFields.requireKnown("record BROKER", stored);
+        MetadataFieldCodec.requireKnown("record BROKER", stored);
         Map<DirectoryId, Long> offline = new TreeMap<>();
         stored.getOfflineDirectoriesList()
-                .forEach(one -> offline.put(ProtoFields.directoryId(one.getDirectory()), one.getSinceMs()));
+                .forEach(one -> offline.put(MetadataFieldCodec.directoryId(one.getDirectory()), one.getSinceMs()));
         return new HealingState(
                 new HealingState.Observed(
                         stored.getDownSinceMs(), offline, stored.getIsFilling(), stored.getObstacle()),
                 stored.getMaintenanceUntilMs(),
                 stored.hasRetirement() ? Optional.of(retirement(stored.getRetirement())) : Optional.empty(),
-                VerdictCodec.fromProto(stored.getVerdictsList()),
+                HealthVerdictCodec.fromProto(stored.getVerdictsList()),
                 stored.hasStandsInFor() ? Optional.of(new BrokerId(stored.getStandsInFor())) : Optional.empty());
     }
 
@@ -121,10 +121,10 @@ final class HealingCodec {
                 .setIsFilling(observed.isFilling())
                 .setObstacle(observed.obstacle())
                 .setMaintenanceUntilMs(state.maintenanceUntilMs())
-                .addAllVerdicts(VerdictCodec.toProto(state.verdicts()));
+                .addAllVerdicts(HealthVerdictCodec.toProto(state.verdicts()));
         observed.offlineSinceMs()
                 .forEach((directory, sinceMs) -> stored.addOfflineDirectoriesBuilder()
-                        .setDirectory(ProtoFields.bytes(directory))
+                        .setDirectory(MetadataFieldCodec.bytes(directory))
                         .setSinceMs(sinceMs));
         state.standsInFor().ifPresent(owner -> stored.setStandsInFor(owner.value()));
         state.retirement().ifPresent(order -> stored.setRetirement(toProto(order)));
@@ -133,7 +133,7 @@ final class HealingCodec {
 
     private static StoredMoveReplicas.Move toProto(PlannedMove move) {
         StoredMoveReplicas.Move.Builder stored = StoredMoveReplicas.Move.newBuilder()
-                .setTopicId(ProtoFields.bytes(move.partition().topic()))
+                .setTopicId(MetadataFieldCodec.bytes(move.partition().topic()))
                 .setPartition(move.partition().partition())
                 .setPartitionEpoch(move.partitionEpoch())
                 .setReason(toProto(move.reason()))
@@ -141,7 +141,7 @@ final class HealingCodec {
         move.target()
                 .forEach(place -> stored.addTargetBuilder()
                         .setBrokerId(place.broker().value())
-                        .setDirectory(ProtoFields.bytes(place.directory())));
+                        .setDirectory(MetadataFieldCodec.bytes(place.directory())));
         return stored.build();
     }
 
@@ -154,20 +154,21 @@ final class HealingCodec {
     }
 
     private static PlannedMove move(StoredMoveReplicas.Move stored) {
-        ProtoFields.requireKnown("command MOVE_REPLICAS", stored);
+        MetadataFieldCodec.requireKnown("command MOVE_REPLICAS", stored);
         return new PlannedMove(
-                new PartitionId(ProtoFields.topicId(stored.getTopicId()), stored.getPartition()),
+                new PartitionId(MetadataFieldCodec.topicId(stored.getTopicId()), stored.getPartition()),
                 stored.getPartitionEpoch(),
                 stored.getTargetList().stream()
                         .map(place -> new ReplicaAssignment(
-                                new BrokerId(place.getBrokerId()), ProtoFields.directoryId(place.getDirectory())))
+                                new BrokerId(place.getBrokerId()),
+                                MetadataFieldCodec.directoryId(place.getDirectory())))
                         .toList(),
                 fromProto(stored.getReason()),
                 stored.getThrottleBytesPerSecond());
     }
 
     private static Retirement retirement(StoredRetirement stored) {
-        ProtoFields.requireKnown("a broker's retirement", stored);
+        MetadataFieldCodec.requireKnown("a broker's retirement", stored);
         return new Retirement(
                 stored.hasSuccessor() ? Optional.of(new BrokerId(stored.getSuccessor())) : Optional.empty(),
                 stored.getForgets(),

@@ -1,7 +1,7 @@
 package io.lograft.metadata.codec;
 
-import static io.lograft.metadata.codec.ProtoFields.brokerRef;
-import static io.lograft.metadata.codec.ProtoFields.topicId;
+import static io.lograft.metadata.codec.MetadataFieldCodec.brokerRef;
+import static io.lograft.metadata.codec.MetadataFieldCodec.topicId;
 
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
@@ -21,7 +21,7 @@ final class LeadershipCodec {
         StoredCommand.HandOver.Builder stored = StoredCommand.HandOver.newBuilder();
         for (HandOverRequest request : handOver.requests()) {
             stored.addRequestsBuilder()
-                    .setTopicId(ProtoFields.bytes(request.partition().topic()))
+                    .setTopicId(MetadataFieldCodec.bytes(request.partition().topic()))
                     .setPartition(request.partition().partition())
                     .setLeader(brokerRef(request.leader()))
                     .setLeaderEpoch(request.leaderEpoch());
@@ -35,7 +35,7 @@ final class LeadershipCodec {
     }
 
     private static HandOverRequest request(StoredCommand.HandOver.Request stored) {
-        ProtoFields.requireKnown("command HAND_OVER", stored);
+        MetadataFieldCodec.requireKnown("command HAND_OVER", stored);
         return new HandOverRequest(
                 new PartitionId(topicId(stored.getTopicId()), stored.getPartition()),
                 brokerRef(stored.getLeader()),
@@ -47,7 +47,7 @@ final class LeadershipCodec {
                 StoredCommand.ElectLeaders.newBuilder().setElection(election(elect.election()));
         for (PartitionId partition : elect.partitions()) {
             stored.addPartitionsBuilder()
-                    .setTopicId(ProtoFields.bytes(partition.topic()))
+                    .setTopicId(MetadataFieldCodec.bytes(partition.topic()))
                     .setPartition(partition.partition());
         }
         return stored.build();
@@ -62,7 +62,7 @@ final class LeadershipCodec {
     }
 
     private static PartitionId partition(StoredCommand.ElectLeaders.Partition stored) {
-        ProtoFields.requireKnown("command ELECT_LEADERS", stored);
+        MetadataFieldCodec.requireKnown("command ELECT_LEADERS", stored);
         return new PartitionId(topicId(stored.getTopicId()), stored.getPartition());
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.metadata.codec;
 
-import static io.lograft.metadata.codec.ProtoFields.bytes;
-import static io.lograft.metadata.codec.ProtoFields.topicId;
+import static io.lograft.metadata.codec.MetadataFieldCodec.bytes;
+import static io.lograft.metadata.codec.MetadataFieldCodec.topicId;
 
 import com.google.protobuf.Message;
 import io.lograft.metadata.command.FollowedAccess;
@@ -270,7 +270,9 @@ final class MirrorCodec {
                 stored.getId(),
                 stored.getBrokerId(),
                 MirrorProgress.Step.valueOf(stored.getStep().name().replace("STORED_CHANGE_OVER_STEP_", "")),
-                stored.getTopicIdsList().stream().map(ProtoFields::topicId).toList(),
+                stored.getTopicIdsList().stream()
+                        .map(MetadataFieldCodec::topicId)
+                        .toList(),
                 new TreeSet<>(stored.getFrozenTopicsList()));
     }
 
@@ -397,7 +399,7 @@ final class MirrorCodec {
     /** Fails if the message, or one inside it, has fields that this version does not know. */
     private static void requireKnown(Object value) {
         if (value instanceof Message message) {
-            ProtoFields.requireKnown("an entry about a mirror", message);
+            MetadataFieldCodec.requireKnown("an entry about a mirror", message);
             message.getAllFields().values().forEach(MirrorCodec::requireKnown);
         } else if (value instanceof List<?> values) {
             values.forEach(MirrorCodec::requireKnown);

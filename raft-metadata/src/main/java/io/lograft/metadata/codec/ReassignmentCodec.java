@@ -1,6 +1,6 @@
 package io.lograft.metadata.codec;
 
-import static io.lograft.metadata.codec.ProtoFields.topicId;
+import static io.lograft.metadata.codec.MetadataFieldCodec.topicId;
 
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionTarget;
@@ -19,9 +19,9 @@ final class ReassignmentCodec {
                 .setValidateOnly(reassign.validateOnly());
         for (PartitionTarget target : reassign.targets()) {
             stored.addTargetsBuilder()
-                    .setTopicId(ProtoFields.bytes(target.partition().topic()))
+                    .setTopicId(MetadataFieldCodec.bytes(target.partition().topic()))
                     .setPartition(target.partition().partition())
-                    .addAllReplicas(ProtoFields.idNumbers(target.replicas()));
+                    .addAllReplicas(MetadataFieldCodec.idNumbers(target.replicas()));
         }
         return stored.build();
     }
@@ -34,26 +34,26 @@ final class ReassignmentCodec {
     }
 
     private static PartitionTarget target(StoredCommand.ReassignPartitions.Target stored) {
-        ProtoFields.requireKnown("command REASSIGN_PARTITIONS", stored);
+        MetadataFieldCodec.requireKnown("command REASSIGN_PARTITIONS", stored);
         return new PartitionTarget(
                 new PartitionId(topicId(stored.getTopicId()), stored.getPartition()),
-                ProtoFields.brokerIds(stored.getReplicasList()));
+                MetadataFieldCodec.brokerIds(stored.getReplicasList()));
     }
 
     static StoredRecord.Reassignment toProto(Reassignment reassignment) {
         return StoredRecord.Reassignment.newBuilder()
-                .addAllTarget(ProtoFields.idNumbers(reassignment.target()))
-                .addAllAdded(ProtoFields.idNumbers(reassignment.added()))
+                .addAllTarget(MetadataFieldCodec.idNumbers(reassignment.target()))
+                .addAllAdded(MetadataFieldCodec.idNumbers(reassignment.added()))
                 .setThrottleBytesPerSecond(reassignment.throttleBytesPerSecond())
                 .setReason(HealingCodec.toProto(reassignment.reason()))
                 .build();
     }
 
     static Reassignment fromProto(StoredRecord.Reassignment stored) {
-        ProtoFields.requireKnown("record PARTITION", stored);
+        MetadataFieldCodec.requireKnown("record PARTITION", stored);
         return new Reassignment(
-                ProtoFields.brokerIds(stored.getTargetList()),
-                ProtoFields.brokerIds(stored.getAddedList()),
+                MetadataFieldCodec.brokerIds(stored.getTargetList()),
+                MetadataFieldCodec.brokerIds(stored.getAddedList()),
                 stored.getThrottleBytesPerSecond(),
                 HealingCodec.fromProto(stored.getReason()));
     }

@@ -19,7 +19,7 @@ final class RemoteLogCodec {
 
     static StoredCommand.CommitRemoteLog toProto(CommitRemoteLog commit) {
         return StoredCommand.CommitRemoteLog.newBuilder()
-                .setLeader(ProtoFields.brokerRef(commit.leader()))
+                .setLeader(MetadataFieldCodec.brokerRef(commit.leader()))
                 .setLeaderEpoch(commit.leaderEpoch())
                 .setLog(toProto(commit.log()))
                 .build();
@@ -27,15 +27,15 @@ final class RemoteLogCodec {
 
     static StoredCommand.ConfirmTail toProto(ConfirmTail confirm) {
         return StoredCommand.ConfirmTail.newBuilder()
-                .setLeader(ProtoFields.brokerRef(confirm.leader()))
+                .setLeader(MetadataFieldCodec.brokerRef(confirm.leader()))
                 .setLeaderEpoch(confirm.leaderEpoch())
-                .setTopicId(ProtoFields.bytes(confirm.partition().topic()))
+                .setTopicId(MetadataFieldCodec.bytes(confirm.partition().topic()))
                 .setPartition(confirm.partition().partition())
                 .build();
     }
 
     static StoredCommand.AdvanceDeletedTopic toProto(AdvanceDeletedTopic advance) {
-        var stored = StoredCommand.AdvanceDeletedTopic.newBuilder().setTopicId(ProtoFields.bytes(advance.id()));
+        var stored = StoredCommand.AdvanceDeletedTopic.newBuilder().setTopicId(MetadataFieldCodec.bytes(advance.id()));
         return switch (advance.step()) {
             case DATED -> stored.setDeletedMs(advance.timeMs()).build();
             case PURGING -> stored.setPurging(true).build();
@@ -46,7 +46,7 @@ final class RemoteLogCodec {
     static StoredRecord.RemoteLog toProto(RemoteLogRecord log) {
         RemoteExtent extent = log.extent();
         StoredRecord.RemoteLog.Builder stored = StoredRecord.RemoteLog.newBuilder()
-                .setTopicId(ProtoFields.bytes(log.id().topic()))
+                .setTopicId(MetadataFieldCodec.bytes(log.id().topic()))
                 .setPartition(log.id().partition())
                 .setGeneration(log.generation())
                 .setManifestKey(log.manifestKey())
@@ -64,7 +64,7 @@ final class RemoteLogCodec {
 
     static StoredRecord.DeletedTopic toProto(DeletedTopicRecord deleted) {
         return StoredRecord.DeletedTopic.newBuilder()
-                .setTopic(RecordCodec.topic(deleted.topic()))
+                .setTopic(MetadataRecordCodec.topic(deleted.topic()))
                 .setPartitionCount(deleted.partitionCount())
                 .setReplicationFactor(deleted.replicationFactor())
                 .setDeletedMs(deleted.deletedMs())
@@ -78,16 +78,16 @@ final class RemoteLogCodec {
     }
 
     static CommitRemoteLog fromProto(StoredCommand.CommitRemoteLog stored) {
-        ProtoFields.requireKnown("command COMMIT_REMOTE_LOG", stored.getLog());
+        MetadataFieldCodec.requireKnown("command COMMIT_REMOTE_LOG", stored.getLog());
         return new CommitRemoteLog(
-                ProtoFields.brokerRef(stored.getLeader()), stored.getLeaderEpoch(), fromProto(stored.getLog()));
+                MetadataFieldCodec.brokerRef(stored.getLeader()), stored.getLeaderEpoch(), fromProto(stored.getLog()));
     }
 
     static ConfirmTail fromProto(StoredCommand.ConfirmTail stored) {
         return new ConfirmTail(
-                ProtoFields.brokerRef(stored.getLeader()),
+                MetadataFieldCodec.brokerRef(stored.getLeader()),
                 stored.getLeaderEpoch(),
-                new PartitionId(ProtoFields.topicId(stored.getTopicId()), stored.getPartition()));
+                new PartitionId(MetadataFieldCodec.topicId(stored.getTopicId()), stored.getPartition()));
     }
 
     static AdvanceDeletedTopic fromProto(StoredCommand.AdvanceDeletedTopic stored) {
@@ -97,12 +97,12 @@ final class RemoteLogCodec {
             case PURGED -> AdvanceDeletedTopic.Step.PURGED;
             case STEP_NOT_SET -> throw new IllegalArgumentException("no step is named");
         };
-        return new AdvanceDeletedTopic(ProtoFields.topicId(stored.getTopicId()), step, stored.getDeletedMs());
+        return new AdvanceDeletedTopic(MetadataFieldCodec.topicId(stored.getTopicId()), step, stored.getDeletedMs());
     }
 
     static RemoteLogRecord fromProto(StoredRecord.RemoteLog stored) {
         return new RemoteLogRecord(
-                new PartitionId(ProtoFields.topicId(stored.getTopicId()), stored.getPartition()),
+                new PartitionId(MetadataFieldCodec.topicId(stored.getTopicId()), stored.getPartition()),
                 stored.getGeneration(),
                 stored.getManifestKey(),
                 new RemoteExtent(
@@ -118,9 +118,9 @@ final class RemoteLogCodec {
     }
 
     static DeletedTopicRecord fromProto(StoredRecord.DeletedTopic stored) {
-        ProtoFields.requireKnown("record DELETED_TOPIC", stored.getTopic());
+        MetadataFieldCodec.requireKnown("record DELETED_TOPIC", stored.getTopic());
         return new DeletedTopicRecord(
-                RecordCodec.topic(stored.getTopic()),
+                MetadataRecordCodec.topic(stored.getTopic()),
                 stored.getPartitionCount(),
                 stored.getReplicationFactor(),
                 stored.getDeletedMs(),

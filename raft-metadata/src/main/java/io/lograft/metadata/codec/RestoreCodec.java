@@ -19,7 +19,7 @@ final class RestoreCodec {
         switch (step) {
             case RestoreStep.Undelete undelete ->
                 stored.getUndeleteBuilder()
-                        .setTopicId(ProtoFields.bytes(undelete.id()))
+                        .setTopicId(MetadataFieldCodec.bytes(undelete.id()))
                         .setPlacementSeed(undelete.placementSeed())
                         .setNewName(undelete.newName())
                         .setTimeMs(undelete.timeMs());
@@ -40,9 +40,9 @@ final class RestoreCodec {
             case RestoreStep.AdoptReplicas found ->
                 stored.getAdoptReplicasBuilder()
                         .setBrokerId(found.broker().value())
-                        .setDirectory(ProtoFields.bytes(found.directory()))
+                        .setDirectory(MetadataFieldCodec.bytes(found.directory()))
                         .addAllLogs(found.logs().stream()
-                                .map(CommandCodec::lostReplica)
+                                .map(MetadataCommandCodec::lostReplica)
                                 .toList());
             case RestoreStep.Finish finish -> stored.setFinish(toProto(finish.origin()));
         }
@@ -59,11 +59,11 @@ final class RestoreCodec {
     }
 
     static RestoreStep fromProto(StoredCommand.RestoreFromStorage stored) {
-        stored.getAllFields().values().forEach(step -> known((Message) step));
+        stored.getAllFields().values().forEach(step -> requireKnown((Message) step));
         return switch (stored.getStepCase()) {
             case UNDELETE ->
                 new RestoreStep.Undelete(
-                        ProtoFields.topicId(stored.getUndelete().getTopicId()),
+                        MetadataFieldCodec.topicId(stored.getUndelete().getTopicId()),
                         stored.getUndelete().getPlacementSeed(),
                         stored.getUndelete().getNewName(),
                         stored.getUndelete().getTimeMs());
@@ -73,21 +73,21 @@ final class RestoreCodec {
             case ADOPT ->
                 new RestoreStep.Adopt(
                         stored.getAdopt().getLogsList().stream()
-                                .map(log -> RemoteLogCodec.fromProto(known(log)))
+                                .map(log -> RemoteLogCodec.fromProto(requireKnown(log)))
                                 .toList(),
                         stored.getAdopt().getDeletedTopicsList().stream()
-                                .map(topic -> RemoteLogCodec.fromProto(known(topic)))
+                                .map(topic -> RemoteLogCodec.fromProto(requireKnown(topic)))
                                 .toList());
             case CREATE ->
                 new RestoreStep.Create(
-                        RemoteLogCodec.fromProto(known(stored.getCreate().getTopic())),
+                        RemoteLogCodec.fromProto(requireKnown(stored.getCreate().getTopic())),
                         stored.getCreate().getPlacementSeed());
             case ADOPT_REPLICAS ->
                 new RestoreStep.AdoptReplicas(
                         new BrokerId(stored.getAdoptReplicas().getBrokerId()),
-                        ProtoFields.directoryId(stored.getAdoptReplicas().getDirectory()),
+                        MetadataFieldCodec.directoryId(stored.getAdoptReplicas().getDirectory()),
                         stored.getAdoptReplicas().getLogsList().stream()
-                                .map(log -> CommandCodec.lostReplica(known(log)))
+                                .map(log -> MetadataCommandCodec.lostReplica(requireKnown(log)))
                                 .toList());
             case FINISH -> new RestoreStep.Finish(fromProto(stored.getFinish()));
             case STEP_NOT_SET -> throw new IllegalArgumentException("no step is named");
@@ -99,8 +99,8 @@ final class RestoreCodec {
                 stored.getSource(), stored.getIsComplete(), stored.getTakenOverList(), stored.getTakenOverMs());
     }
 
-    private static <M extends Message> M known(M part) {
-        ProtoFields.requireKnown("command RESTORE_FROM_STORAGE", part);
+    private static <M extends Message> M requireKnown(M part) {
+        MetadataFieldCodec.requireKnown("command RESTORE_FROM_STORAGE", part);
         return part;
     }
 }

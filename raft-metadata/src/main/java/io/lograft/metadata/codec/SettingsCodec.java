@@ -19,7 +19,7 @@ final class SettingsCodec {
     static StoredCommand.AlterSettings toProto(MetadataCommand.AlterSettings alter) {
         return StoredCommand.AlterSettings.newBuilder()
                 .setOwner(owner(alter.owner()))
-                .addAllSet(ProtoFields.configs(alter.set()))
+                .addAllSet(MetadataFieldCodec.configs(alter.set()))
                 .addAllRemove(alter.remove())
                 .setValidateOnly(alter.validateOnly())
                 .build();
@@ -28,7 +28,7 @@ final class SettingsCodec {
     static MetadataCommand.AlterSettings fromProto(StoredCommand.AlterSettings stored) {
         return new MetadataCommand.AlterSettings(
                 owner("command ALTER_SETTINGS", stored.getOwner()),
-                ProtoFields.configs(stored.getSetList()),
+                MetadataFieldCodec.configs(stored.getSetList()),
                 new TreeSet<>(stored.getRemoveList()),
                 stored.getValidateOnly());
     }
@@ -36,13 +36,13 @@ final class SettingsCodec {
     static StoredRecord.Settings toProto(MetadataRecord.SettingsRecord record) {
         return StoredRecord.Settings.newBuilder()
                 .setOwner(owner(record.owner()))
-                .addAllConfigs(ProtoFields.configs(record.configs()))
+                .addAllConfigs(MetadataFieldCodec.configs(record.configs()))
                 .build();
     }
 
     static MetadataRecord.SettingsRecord fromProto(StoredRecord.Settings stored) {
         return new MetadataRecord.SettingsRecord(
-                owner("record SETTINGS", stored.getOwner()), ProtoFields.configs(stored.getConfigsList()));
+                owner("record SETTINGS", stored.getOwner()), MetadataFieldCodec.configs(stored.getConfigsList()));
     }
 
     static StoredRecord.RemoveSettings toProto(MetadataRecord.RemoveSettingsRecord record) {
@@ -68,7 +68,7 @@ final class SettingsCodec {
     }
 
     private static SettingsOwner owner(String what, StoredSettingsOwner stored) {
-        ProtoFields.requireKnown(what, stored);
+        MetadataFieldCodec.requireKnown(what, stored);
         SettingsOwner.Kind kind = switch (stored.getKind()) {
             case STORED_SETTINGS_KIND_ALL_BROKERS -> SettingsOwner.Kind.ALL_BROKERS;
             case STORED_SETTINGS_KIND_BROKER -> SettingsOwner.Kind.BROKER;

@@ -1,6 +1,6 @@
 package io.lograft.metadata.codec;
 
-import static io.lograft.metadata.codec.ProtoFields.topicId;
+import static io.lograft.metadata.codec.MetadataFieldCodec.topicId;
 
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
@@ -19,11 +19,11 @@ final class TopicCodec {
 
     static StoredCommand.CreateTopic toProto(MetadataCommand.CreateTopic create) {
         StoredCommand.CreateTopic.Builder stored = StoredCommand.CreateTopic.newBuilder()
-                .setTopicId(ProtoFields.bytes(create.id()))
+                .setTopicId(MetadataFieldCodec.bytes(create.id()))
                 .setName(create.name())
                 .setPartitionCount(create.partitionCount())
                 .setReplicationFactor(create.replicationFactor())
-                .addAllConfigs(ProtoFields.configs(create.configs()))
+                .addAllConfigs(MetadataFieldCodec.configs(create.configs()))
                 .setPlacementSeed(create.placementSeed())
                 .setInternal(create.internal())
                 .setValidateOnly(create.validateOnly());
@@ -31,24 +31,24 @@ final class TopicCodec {
                 .setPartitionCount(create.defaults().partitionCount())
                 .setReplicationFactor(create.defaults().replicationFactor())
                 .setMinInsyncReplicas(create.defaults().minInsyncReplicas())
-                .setFlushMode(ProtoFields.flushMode(create.defaults().flushMode()));
+                .setFlushMode(MetadataFieldCodec.flushMode(create.defaults().flushMode()));
         return stored.build();
     }
 
     static MetadataCommand.CreateTopic fromProto(StoredCommand.CreateTopic stored) {
         StoredCommand.CreateTopic.Defaults defaults = stored.getDefaults();
-        ProtoFields.requireKnown("command CREATE_TOPIC", defaults);
+        MetadataFieldCodec.requireKnown("command CREATE_TOPIC", defaults);
         return new MetadataCommand.CreateTopic(
                 topicId(stored.getTopicId()),
                 stored.getName(),
                 stored.getPartitionCount(),
                 stored.getReplicationFactor(),
-                ProtoFields.configs(stored.getConfigsList()),
+                MetadataFieldCodec.configs(stored.getConfigsList()),
                 new TopicDefaults(
                         defaults.getPartitionCount(),
                         defaults.getReplicationFactor(),
                         defaults.getMinInsyncReplicas(),
-                        ProtoFields.flushMode(defaults.getFlushMode())),
+                        MetadataFieldCodec.flushMode(defaults.getFlushMode())),
                 stored.getPlacementSeed(),
                 stored.getInternal(),
                 stored.getValidateOnly());
@@ -69,13 +69,13 @@ final class TopicCodec {
     }
 
     static MetadataCommand.PlaceTopic fromProto(StoredCommand.PlaceTopic stored) {
-        ProtoFields.requireKnown("command PLACE_TOPIC", stored.getTopic());
+        MetadataFieldCodec.requireKnown("command PLACE_TOPIC", stored.getTopic());
         return new MetadataCommand.PlaceTopic(
                 fromProto(stored.getTopic()), brokers("command PLACE_TOPIC", stored.getReplicasList()));
     }
 
     static MetadataCommand.PlacePartitions fromProto(StoredCommand.PlacePartitions stored) {
-        ProtoFields.requireKnown("command PLACE_PARTITIONS", stored.getPartitions());
+        MetadataFieldCodec.requireKnown("command PLACE_PARTITIONS", stored.getPartitions());
         return new MetadataCommand.PlacePartitions(
                 fromProto(stored.getPartitions()), brokers("command PLACE_PARTITIONS", stored.getReplicasList()));
     }
@@ -83,15 +83,15 @@ final class TopicCodec {
     private static List<StoredCommand.Replicas> replicas(List<List<BrokerId>> partitions) {
         return partitions.stream()
                 .map(replicas -> StoredCommand.Replicas.newBuilder()
-                        .addAllBrokerIds(ProtoFields.idNumbers(replicas))
+                        .addAllBrokerIds(MetadataFieldCodec.idNumbers(replicas))
                         .build())
                 .toList();
     }
 
     private static List<List<BrokerId>> brokers(String what, List<StoredCommand.Replicas> partitions) {
-        partitions.forEach(replicas -> ProtoFields.requireKnown(what, replicas));
+        partitions.forEach(replicas -> MetadataFieldCodec.requireKnown(what, replicas));
         return partitions.stream()
-                .map(replicas -> ProtoFields.brokerIds(replicas.getBrokerIdsList()))
+                .map(replicas -> MetadataFieldCodec.brokerIds(replicas.getBrokerIdsList()))
                 .toList();
     }
 
@@ -121,10 +121,10 @@ final class TopicCodec {
     static TopicGrowth growth(StoredRecord.Topic stored) {
         SortedMap<Integer, Long> addedMs = new TreeMap<>();
         for (StoredRecord.Topic.Addition addition : stored.getAdditionsList()) {
-            ProtoFields.requireKnown("record TOPIC", addition);
+            MetadataFieldCodec.requireKnown("record TOPIC", addition);
             addedMs.put(addition.getFirstPartition(), addition.getTimeMs());
         }
-        stored.getOffsetGapsList().forEach(gaps -> ProtoFields.requireKnown("record TOPIC", gaps));
+        stored.getOffsetGapsList().forEach(gaps -> MetadataFieldCodec.requireKnown("record TOPIC", gaps));
         return new TopicGrowth(
                 stored.getWantedReplicaCount(),
                 addedMs,

@@ -61,12 +61,12 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
     }
 
     /** Returns the last broker epoch that was unfenced while this directory was usable. */
-    public long lastUnfencedEpoch(DirectoryId directory, long ofTheBroker) {
+    public long lastUnfencedEpoch(DirectoryId directory, long brokerLastUnfencedEpoch) {
         return offline.stream()
                 .filter(known -> known.id().equals(directory))
                 .map(Offline::lastUnfencedEpoch)
                 .findFirst()
-                .orElse(ofTheBroker);
+                .orElse(brokerLastUnfencedEpoch);
     }
 
     /**
@@ -76,7 +76,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
      * @param isComplete true if all configured directories are usable, so that a missing one was removed permanently
      * @param lastUnfencedEpoch the broker's last unfenced epoch before this registration
      */
-    public BrokerDirectories registered(List<DirectoryId> now, boolean isComplete, long lastUnfencedEpoch) {
+    public BrokerDirectories afterRegistration(List<DirectoryId> now, boolean isComplete, long lastUnfencedEpoch) {
         List<Offline> kept = new ArrayList<>();
         for (Offline known : offline) {
             if (!isComplete || now.contains(known.id())) {
@@ -93,7 +93,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
     }
 
     /** The state once the broker is unfenced: its usable directories have reported their losses. */
-    public BrokerDirectories letIn() {
+    public BrokerDirectories afterUnfencing() {
         return new BrokerDirectories(
                 usable,
                 full,
@@ -106,7 +106,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
      * @param failed the directories that this broker process can no longer use
      * @param lastUnfencedEpoch the broker's last unfenced epoch
      */
-    public BrokerDirectories reported(List<DirectoryId> failed, List<DirectoryId> nowFull, long lastUnfencedEpoch) {
+    public BrokerDirectories afterReport(List<DirectoryId> failed, List<DirectoryId> nowFull, long lastUnfencedEpoch) {
         List<DirectoryId> left =
                 usable.stream().filter(id -> !failed.contains(id)).toList();
         List<Offline> gone = new ArrayList<>(offline);

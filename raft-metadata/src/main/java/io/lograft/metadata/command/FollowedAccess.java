@@ -30,7 +30,7 @@ public record FollowedAccess(Scope scope, SortedSet<Long> seen) {
      * Returns this state with another scope. Narrowing it clears the fingerprints, so that entries outside the new
      * scope are not mistaken for removed ones.
      */
-    public FollowedAccess in(Scope other) {
+    public FollowedAccess withScope(Scope other) {
         return new FollowedAccess(other, other.compareTo(scope) < 0 ? new TreeSet<>() : seen);
     }
 }

@@ -67,7 +67,7 @@ public record HealingState(
     }
 
     /** The state once the broker is live again. A later failure gets the whole waiting time. */
-    public HealingState returned(List<DirectoryId> stillOffline) {
+    public HealingState afterBrokerReturned(List<DirectoryId> stillOffline) {
         Map<DirectoryId, Long> offline = new TreeMap<>(observed.offlineSinceMs());
         offline.keySet().retainAll(stillOffline);
         return with(new Observed(0, offline, observed.isFilling(), observed.obstacle()));

@@ -42,7 +42,7 @@ public record HealthVerdict(
         }
     }
 
-    public HealthVerdict at(Stage next) {
+    public HealthVerdict withStage(Stage next) {
         return new HealthVerdict(directory, kind, detail, next, sinceMs, probationMs);
     }
 
@@ -51,11 +51,11 @@ public record HealthVerdict(
         return !directory.isAssigned() || directory.equals(other);
     }
 
-    public Fitness fitness() {
+    public ReplicaHealthLevel fitness() {
         return switch (stage) {
-            case ADVISED, WIDESPREAD -> Fitness.HEALTHY;
-            case PROBATION -> Fitness.ON_PROBATION;
-            case EXCLUDED -> kind.isStall() ? Fitness.STALLED : Fitness.IMPAIRED;
+            case ADVISED, WIDESPREAD -> ReplicaHealthLevel.HEALTHY;
+            case PROBATION -> ReplicaHealthLevel.ON_PROBATION;
+            case EXCLUDED -> kind.isStall() ? ReplicaHealthLevel.STALLED : ReplicaHealthLevel.IMPAIRED;
         };
     }
 

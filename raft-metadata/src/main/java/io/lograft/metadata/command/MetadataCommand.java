@@ -4,7 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
-import io.lograft.metadata.setting.PolicySettingTable;
+import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -20,7 +20,7 @@ import java.util.UUID;
 
 /**
  * A request to change the cluster metadata, as stored in the Raft log. Each voter turns it into {@link MetadataRecord}s
- * and a {@link CommandReply}.
+ * and a {@link MetadataCommandReply}.
  */
 public sealed interface MetadataCommand {
 
@@ -202,7 +202,7 @@ public sealed interface MetadataCommand {
             this(name, partitionCount, placementSeed, 0);
         }
 
-        public AddPartitions at(long wallMs) {
+        public AddPartitions withTime(long wallMs) {
             return new AddPartitions(name, partitionCount, placementSeed, wallMs);
         }
     }
@@ -309,7 +309,7 @@ public sealed interface MetadataCommand {
             if (HealthSettingTable.has(key)) {
                 return Feature.BROKER_HEALTH;
             }
-            if (PolicySettingTable.has(key)) {
+            if (TopicPolicySettingTable.has(key)) {
                 return Feature.TOPIC_POLICIES;
             }
             if (BalanceSettingTable.has(key)) {
@@ -337,8 +337,8 @@ public sealed interface MetadataCommand {
         @Override
         public int neededVersion() {
             return switch (change) {
-                case MirrorChange.OfStandby any -> Feature.STANDBY_MIRRORS.version();
-                case MirrorChange.OfProgress any -> Feature.MIRROR_PROGRESS.version();
+                case MirrorChange.StandbyChange any -> Feature.STANDBY_MIRRORS.version();
+                case MirrorChange.ProgressChange any -> Feature.MIRROR_PROGRESS.version();
                 default -> Feature.MIRRORS.version();
             };
         }
@@ -451,7 +451,7 @@ public sealed interface MetadataCommand {
     }
 
     /** The commands by which a cluster heals and balances itself. */
-    sealed interface OfHealing extends MetadataCommand {
+    sealed interface HealingCommand extends MetadataCommand {
         @Override
         default int neededVersion() {
             return Feature.HEALING.version();
@@ -459,7 +459,7 @@ public sealed interface MetadataCommand {
     }
 
     /** Begins, redirects or cancels moves for the controller; each is decided by itself, in the order of the list. */
-    record MoveReplicas(List<PlannedMove> moves) implements OfHealing {
+    record MoveReplicas(List<PlannedMove> moves) implements HealingCommand {
         public MoveReplicas {
             moves = List.copyOf(moves);
         }
@@ -470,13 +470,13 @@ public sealed interface MetadataCommand {
      *
      * @param timeMs becomes the time of the broker's failure, or of a directory's, unless an earlier one is stored
      */
-    record ObserveBroker(BrokerId broker, long timeMs, boolean isFilling, String obstacle) implements OfHealing {}
+    record ObserveBroker(BrokerId broker, long timeMs, boolean isFilling, String obstacle) implements HealingCommand {}
 
     /** Announces a broker's maintenance until that time, or ends it with 0. */
-    record SetMaintenance(BrokerId broker, long untilMs) implements OfHealing {}
+    record SetMaintenance(BrokerId broker, long untilMs) implements HealingCommand {}
 
     /** Records which voter a broker stands in for, so that any later controller can give the vote back. */
-    record SetStandIn(BrokerId broker, Optional<BrokerId> standsInFor) implements OfHealing {
+    record SetStandIn(BrokerId broker, Optional<BrokerId> standsInFor) implements HealingCommand {
         @Override
         public int neededVersion() {
             return Feature.LENT_VOTES.version();
@@ -484,7 +484,7 @@ public sealed interface MetadataCommand {
     }
 
     /** Starts removing a broker from the cluster. An empty order cancels the removal. */
-    record RetireBroker(BrokerId broker, Optional<Retirement> order) implements OfHealing {}
+    record RetireBroker(BrokerId broker, Optional<Retirement> order) implements HealingCommand {}
 
     /** Replaces the verdicts on a broker's health, and moves all leaderships and ISRs accordingly in the same step. */
     record JudgeBroker(BrokerRef broker, List<HealthVerdict> verdicts) implements MetadataCommand {

@@ -49,7 +49,7 @@ public record Mirror(
         ENDED
     }
 
-    public Mirror in(State other) {
+    public Mirror withState(State other) {
         return new Mirror(name, source, selection, throttleBytesPerSecond, keepsRecords, other);
     }
 
@@ -59,6 +59,6 @@ public record Mirror(
 
     /** A value that stays equal for as long as this mirror exists. */
     public Mirror identity() {
-        return in(State.RUNNING).throttledTo(0);
+        return withState(State.RUNNING).throttledTo(0);
     }
 }

@@ -43,7 +43,7 @@ public sealed interface MirrorChange {
     record Skip(PartitionId partition, TopicLink.Gap gap) implements MirrorChange {}
 
     /** A change of a {@link MirrorProgress}, which needs {@link Feature#MIRROR_PROGRESS}. */
-    sealed interface OfProgress extends MirrorChange {
+    sealed interface ProgressChange extends MirrorChange {
         String mirror();
     }
 
@@ -52,7 +52,7 @@ public sealed interface MirrorChange {
      *
      * @param replacedAttempt the step is refused unless the stored attempt is this one, or the step's own
      */
-    record TakeStep(String mirror, long replacedAttempt, MirrorProgress.Attempt attempt) implements OfProgress {}
+    record TakeStep(String mirror, long replacedAttempt, MirrorProgress.Attempt attempt) implements ProgressChange {}
 
     /**
      * Makes all topics of an attempt that is at {@code STOPPING} writable, and removes the attempt. After a failover, their
@@ -67,22 +67,22 @@ public sealed interface MirrorChange {
             SortedMap<TopicId, List<Long>> endOffsets,
             boolean endsMirror,
             SortedMap<TopicId, List<Long>> sourceEnds)
-            implements OfProgress {}
+            implements ProgressChange {}
 
     /** Removes an attempt whose changes at the source are undone. */
-    record Undone(String mirror, long attempt) implements OfProgress {}
+    record Undone(String mirror, long attempt) implements ProgressChange {}
 
     /** Replaces {@link MirrorProgress#groupsAtRisk}. */
-    record NameGroupsAtRisk(String mirror, SortedMap<String, List<String>> groups) implements OfProgress {}
+    record NameGroupsAtRisk(String mirror, SortedMap<String, List<String>> groups) implements ProgressChange {}
 
     /** A change that needs {@link Feature#STANDBY_MIRRORS}. */
-    sealed interface OfStandby extends MirrorChange {}
+    sealed interface StandbyChange extends MirrorChange {}
 
     /** Sets a mirror's throttle. 0 removes the limit. */
-    record SetThrottle(String mirror, long bytesPerSecond) implements OfStandby {}
+    record SetThrottle(String mirror, long bytesPerSecond) implements StandbyChange {}
 
     /** Chooses which ACLs and users are copied from now on. Those that were copied stay. */
-    record FollowAccess(Mirror mirror, FollowedAccess.Scope scope) implements OfStandby {}
+    record FollowAccess(Mirror mirror, FollowedAccess.Scope scope) implements StandbyChange {}
 
     /** Changes ACLs and users together with {@link FollowedAccess#seen}, if the mirror runs and still has this scope. */
     record CopyAccess(
@@ -91,11 +91,11 @@ public sealed interface MirrorChange {
             MetadataCommand.AlterAccess change,
             List<Long> seen,
             List<Long> gone)
-            implements OfStandby {}
+            implements StandbyChange {}
 
     /** A leader renews {@link TopicLink.Findings#caughtUpAtMs} for its partitions. */
-    record CaughtUp(TopicId topic, SortedMap<Integer, Long> wallMs) implements OfStandby {}
+    record CaughtUp(TopicId topic, SortedMap<Integer, Long> wallMs) implements StandbyChange {}
 
     /** Gives a mirrored topic the gaps of its source's partitions, so that a later failover jumps past them. */
-    record CopyGaps(TopicId topic, List<OffsetGaps> gaps) implements OfStandby {}
+    record CopyGaps(TopicId topic, List<OffsetGaps> gaps) implements StandbyChange {}
 }

@@ -62,7 +62,7 @@ public record TopicGrowth(
     }
 
     /** Needs {@link Feature#RENAMED_EPOCHS}. */
-    public TopicGrowth renamedIn(List<Integer> epochs) {
+    public TopicGrowth withRenamedEpochs(List<Integer> epochs) {
         return new TopicGrowth(wantedReplicaCount, partitionsAddedMs, offsetGaps, epochs);
     }
 }

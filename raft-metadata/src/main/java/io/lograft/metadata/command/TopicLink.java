@@ -107,7 +107,7 @@ public record TopicLink(
                 + " to end that, run \"lograft mirror promote " + mirror + "\"";
     }
 
-    public TopicLink in(State other, List<Long> ends) {
+    public TopicLink withState(State other, List<Long> ends) {
         return new TopicLink(topic, mirror, origin, other, ends, findings);
     }
 

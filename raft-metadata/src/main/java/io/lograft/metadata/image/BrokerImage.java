@@ -4,10 +4,10 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Fitness;
 import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataRecord.BrokerRecord;
+import io.lograft.metadata.command.ReplicaHealthLevel;
 import io.lograft.model.BrokerId;
 import java.util.Comparator;
 import java.util.List;
@@ -77,12 +77,12 @@ public record BrokerImage(
                 epoch,
                 incarnation,
                 address,
-                directories.letIn(),
+                directories.afterUnfencing(),
                 false,
                 draining,
                 epoch,
                 kafkaAddresses,
-                healing.returned(directories.offlineIds()));
+                healing.afterBrokerReturned(directories.offlineIds()));
     }
 
     public BrokerImage withDirectories(BrokerDirectories changed) {
@@ -164,7 +164,7 @@ public record BrokerImage(
     }
 
     /** True after an orderly stop: it was drained first, then left. */
-    public boolean isStoppedOrderly() {
+    public boolean isCleanlyStopped() {
         return fenced && draining;
     }
 
@@ -182,7 +182,7 @@ public record BrokerImage(
     }
 
     /** Returns true if the broker is available and not retiring, and has a directory with room and a healthy one. */
-    public boolean isAvailableForMore() {
+    public boolean acceptsNewReplicas() {
         return isAvailable()
                 && !isRetiring()
                 && directories.hasRoom(DirectoryId.UNASSIGNED)
@@ -195,26 +195,26 @@ public record BrokerImage(
     }
 
     /** How well a replica in that directory can serve. One without a directory will get the broker's best. */
-    public Fitness fitness(DirectoryId directory) {
+    public ReplicaHealthLevel fitness(DirectoryId directory) {
         if (verdicts().isEmpty()) {
-            return Fitness.HEALTHY;
+            return ReplicaHealthLevel.HEALTHY;
         }
         List<DirectoryId> places = directory.isAssigned() ? List.of(directory) : directories.usable();
         return places.stream()
                 .map(this::worstVerdict)
                 .min(Comparator.naturalOrder())
-                .orElse(Fitness.HEALTHY);
+                .orElse(ReplicaHealthLevel.HEALTHY);
     }
 
     public boolean isHealthy(DirectoryId directory) {
-        return fitness(directory) == Fitness.HEALTHY;
+        return fitness(directory) == ReplicaHealthLevel.HEALTHY;
     }
 
-    private Fitness worstVerdict(DirectoryId directory) {
+    private ReplicaHealthLevel worstVerdict(DirectoryId directory) {
         return verdicts().stream()
                 .filter(verdict -> verdict.covers(directory))
                 .map(HealthVerdict::fitness)
                 .max(Comparator.naturalOrder())
-                .orElse(Fitness.HEALTHY);
+                .orElse(ReplicaHealthLevel.HEALTHY);
     }
 }

@@ -33,7 +33,7 @@ public final class ClusterImage {
             0,
             new ClusterRecord("", 0),
             0,
-            RemoteImage.EMPTY,
+            RemoteStorageImage.EMPTY,
             TreePMap.empty(),
             TreePMap.empty(),
             TreePMap.empty(),
@@ -44,7 +44,7 @@ public final class ClusterImage {
     private final long index;
     private final ClusterRecord cluster;
     private final long nextProducerId;
-    private final RemoteImage remote;
+    private final RemoteStorageImage remote;
     private final TreePMap<BrokerId, BrokerImage> brokers;
     private final TreePMap<TopicId, TopicImage> topicsById;
     private final TreePMap<String, TopicId> topicIdsByName;
@@ -56,7 +56,7 @@ public final class ClusterImage {
             long index,
             ClusterRecord cluster,
             long nextProducerId,
-            RemoteImage remote,
+            RemoteStorageImage remote,
             TreePMap<BrokerId, BrokerImage> brokers,
             TreePMap<TopicId, TopicImage> topicsById,
             TreePMap<String, TopicId> topicIdsByName,
@@ -90,10 +90,11 @@ public final class ClusterImage {
         if (newIndex <= index) {
             throw new IllegalStateException("metadata index " + newIndex + " does not follow " + index);
         }
-        ImageBatch batch = new ImageBatch(brokers, topicsById, topicIdsByName, settings, access, mirrors);
+        ClusterImageBuilder batch =
+                new ClusterImageBuilder(brokers, topicsById, topicIdsByName, settings, access, mirrors);
         ClusterRecord identity = cluster;
         ProducerIdsRecord producerIds = new ProducerIdsRecord(nextProducerId);
-        RemoteImage stored = remote;
+        RemoteStorageImage stored = remote;
         for (MetadataRecord record : records) {
             switch (record) {
                 case ClusterRecord changed -> identity = changed;
@@ -114,7 +115,7 @@ public final class ClusterImage {
                 case MetadataRecord.MirroringRecord changed -> batch.apply(changed);
             }
         }
-        return batch.finish(newIndex, identity, producerIds, stored);
+        return batch.build(newIndex, identity, producerIds, stored);
     }
 
     /** Index of the last log entry that is in this image; 0 for none. */
@@ -144,7 +145,7 @@ public final class ClusterImage {
         return nextProducerId;
     }
 
-    public RemoteImage remote() {
+    public RemoteStorageImage remote() {
         return remote;
     }
 
@@ -207,12 +208,12 @@ public final class ClusterImage {
         return topic(id)
                 .map(topic -> topic.restoredEpoch() > leaderEpoch)
                 .orElseGet(() -> remote.isRestorable(id)
-                        && (!keepsAllOfDeleted(id)
+                        && (!isRestorableWithoutLoss(id)
                                 || remote.deletedTopics().get(id).topic().restoredEpoch() > leaderEpoch));
     }
 
     /** True for a deleted topic that a restore brings back with every acknowledged record. */
-    public boolean keepsAllOfDeleted(TopicId id) {
+    public boolean isRestorableWithoutLoss(TopicId id) {
         return remote.isRestorable(id)
                 && (topicsById.containsKey(id) || remote.deletedTopics().get(id).hasAllTails());
     }

@@ -87,18 +87,18 @@ public record TopicImage(
      * Returns the ISR size needed to commit. Replicas that a reassignment is adding do not raise it, because they must
      * not block writes while they catch up.
      */
-    public int minimum(PartitionImage partition) {
-        return minimum(partition.formerReplicaCount());
+    public int effectiveMinIsr(PartitionImage partition) {
+        return effectiveMinIsr(partition.formerReplicaCount());
     }
 
     /** Returns {@code min.insync.replicas}, capped at this replica count. */
-    public int minimum(int replicaCount) {
+    public int effectiveMinIsr(int replicaCount) {
         return Math.min(minInsyncReplicas, replicaCount);
     }
 
     /** True where it has a leader, but commits nothing, as its in-sync set is smaller than the minimum. */
     public boolean isBelowMinimum(PartitionImage partition) {
-        return partition.hasLeader() && partition.isr().size() < minimum(partition);
+        return partition.hasLeader() && partition.isr().size() < effectiveMinIsr(partition);
     }
 
     /** Returns the number of replicas of the first partition, after any ongoing reassignment. */

@@ -18,8 +18,8 @@ import java.util.Map;
  *
  * <p>The round starts at the broker that is the preferred leader of the fewest partitions, which also spreads many
  * small topics. The distance from leader to followers grows with each round, so that a broker does not always have the
- * same followers. A follower is skipped if another one is in a {@linkplain Racks rack} with fewer replicas of the
- * partition.
+ * same followers. A follower is skipped if another one is in a {@linkplain RackPlacementPolicy rack} with fewer
+ * replicas of the partition.
  */
 public final class TopicPlacement {
     private TopicPlacement() {}
@@ -38,7 +38,7 @@ public final class TopicPlacement {
      * @param seed turns the start of the round among equals, and the first distance to followers
      */
     public static List<List<BrokerId>> place(ClusterImage image, int partitionCount, int replicationFactor, long seed) {
-        Racks<BrokerId> racks = new Racks<>(image::rack);
+        RackPlacementPolicy<BrokerId> racks = new RackPlacementPolicy<>(image::rack);
         List<BrokerId> some = withRoom(image);
         // Brokers that are sick or have no room get replicas only if there are too few others.
         List<BrokerId> brokers = racks.alternating(
@@ -70,12 +70,12 @@ public final class TopicPlacement {
         List<BrokerId> free = new ArrayList<>(withRoom(image));
         free.removeIf(partition::isReplica);
         Collections.rotate(free, partition.partition());
-        return new Racks<>(image::rack).fill(partition.replicaIds(), free, replicationFactor);
+        return new RackPlacementPolicy<>(image::rack).fill(partition.replicaIds(), free, replicationFactor);
     }
 
     private static List<BrokerId> withRoom(ClusterImage image) {
         return image.replicaBrokers().stream()
-                .filter(BrokerImage::isAvailableForMore)
+                .filter(BrokerImage::acceptsNewReplicas)
                 .map(BrokerImage::id)
                 .toList();
     }

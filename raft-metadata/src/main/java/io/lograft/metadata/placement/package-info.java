@@ -1,11 +1,11 @@
 /**
- * Assigns replicas to brokers. {@link io.lograft.metadata.placement.Racks} holds the rack-awareness rule, which every
- * planner applies before it considers broker load.
+ * Assigns replicas to brokers. {@link io.lograft.metadata.placement.RackPlacementPolicy} holds the rack-awareness rule,
+ * which every planner applies before it considers broker load.
  *
  * <p>{@code TopicPlacement} places new partitions and their missing replicas. Voters run it again when they replay the
- * metadata log, so it must give the same result for the same input in every version. The CLI runs {@code ReplicaSpread}
- * for {@code partition reassign plan}. The controller's planner for healing and balancing is in
- * {@code io.lograft.broker.balance}.
+ * metadata log, so it must give the same result for the same input in every version. The CLI runs
+ * {@code EvenReplicaPlanner} for {@code partition reassign plan}. The controller's planner for healing and balancing is
+ * in {@code io.lograft.broker.balance}.
  *
  * <p>Everything here is pure. This package uses {@code metadata.image}, {@code metadata.command} and
  * {@code io.lograft.model}.

@@ -1,6 +1,6 @@
 package io.lograft.metadata.ratis;
 
-import io.lograft.metadata.codec.RecordCodec;
+import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -39,7 +39,7 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
             out.writeLong(image.index());
             out.writeInt(records.size());
             for (MetadataRecord record : records) {
-                byte[] encoded = RecordCodec.toBytes(record);
+                byte[] encoded = MetadataRecordCodec.toBytes(record);
                 out.writeInt(encoded.length);
                 out.write(encoded);
             }
@@ -73,7 +73,9 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
                 throw new ZipException("bytes after the last record");
             }
             ClusterImage image = ClusterImage.empty()
-                    .apply(index, encoded.stream().map(RecordCodec::fromBytes).toList());
+                    .apply(
+                            index,
+                            encoded.stream().map(MetadataRecordCodec::fromBytes).toList());
             return new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs);
         } catch (ZipException | EOFException | UTFDataFormatException damaged) {
             throw new IOException(name + " is damaged, or not written by \"lograft metadata save\"", damaged);

@@ -1,9 +1,9 @@
 package io.lograft.metadata.ratis;
 
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.ReplyCodec;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * QuorumDirectory directory = QuorumDirectory.open(config.dir(), config.self().broker());
  * MetadataQuorum quorum = MetadataQuorum.start(config, directory, voters, listeners);
- * CommandReply reply = quorum.submit(new MetadataCommand.NoOp()).join();
+ * MetadataCommandReply reply = quorum.submit(new MetadataCommand.NoOp()).join();
  * }</pre>
  *
  * <p>Thread-safe. Only {@link #start} and {@link #close} block.
@@ -59,28 +59,29 @@ import org.slf4j.LoggerFactory;
 public final class MetadataQuorum implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataQuorum.class);
     /** The limit for one command; a larger change has to be split. */
-    public static final int COMMAND_BYTES_MAX = QuorumProperties.COMMAND_BYTES_MAX;
+    public static final int COMMAND_BYTES_MAX = RatisPropertiesFactory.COMMAND_BYTES_MAX;
 
     /** The timeout of a leadership transfer to one voter, after which the next is tried. */
-    private static final long HAND_OVER_TRY_MS = 1_500;
+    private static final long TRANSFER_ATTEMPT_MS = 1_500;
 
-    private static final long LOG_FAILED_HAND_OVER_MS = 1_000;
+    private static final long LOG_FAILED_TRANSFER_MS = 1_000;
 
     /** The receivers of the quorum's events. {@code fatal} is expected to end the process. */
-    public record Listeners(CommittedListener committed, LeadershipListener leadership, Consumer<Throwable> fatal) {}
+    public record Listeners(
+            MetadataCommitListener committed, RaftLeadershipListener leadership, Consumer<Throwable> fatal) {}
 
     private final QuorumConfig config;
     private final List<Voter> formation;
     private final Voter self;
-    private final VoterPlaces places;
+    private final VoterAddressOverrides places;
     private final UUID groupId;
     private final RaftGroup group;
     private final RaftServer server;
     private final Listeners listeners;
     private final MetadataStateMachine stateMachine;
-    private final EarlyElectionRuntime earlyElection;
-    private final VoterRequests requests;
-    private final LeadershipWatch leadership;
+    private final EarlyRaftElectionRuntime earlyElection;
+    private final RaftRequestInterceptor requests;
+    private final RaftLeadershipMonitor leadership;
     private final ExecutorService submitter;
     private final RaftAdmin admin;
     private final Semaphore inFlight;
@@ -97,30 +98,30 @@ public final class MetadataQuorum implements AutoCloseable {
         this.self = new Voter(config.self(), directory.directoryId());
         boolean isFounder = formation.stream().anyMatch(self::isSameMember);
         this.groupId = directory.groupOf(formation);
-        this.places = directory.place(config);
+        this.places = directory.updateAddresses(config);
         this.group = isFounder
-                ? QuorumGroup.of(groupId, formation.stream().map(places::of).toList())
-                : QuorumGroup.withoutMembers(groupId);
+                ? RaftGroupMapper.of(groupId, formation.stream().map(places::of).toList())
+                : RaftGroupMapper.withoutMembers(groupId);
         this.inFlight = new Semaphore(config.limits().inFlightMax());
         this.submitter = Executors.newSingleThreadExecutor(
                 Thread.ofPlatform().name("metadata-submit").daemon(true).factory());
-        this.earlyElection = new EarlyElectionRuntime(this::raft, config.timings());
-        this.requests = new VoterRequests(earlyElection);
-        this.leadership = new LeadershipWatch(this, listeners.leadership(), config.timings());
+        this.earlyElection = new EarlyRaftElectionRuntime(this::raft, config.timings());
+        this.requests = new RaftRequestInterceptor(earlyElection);
+        this.leadership = new RaftLeadershipMonitor(this, listeners.leadership(), config.timings());
         this.stateMachine = new MetadataStateMachine(
                 directory.storeDir(), listeners.committed(), leadership::checkSoon, new Failures());
-        RaftProperties properties = QuorumProperties.of(config, directory.raftDir());
+        RaftProperties properties = RatisPropertiesFactory.of(config, directory.raftDir());
         Parameters parameters = new Parameters();
-        VoterAdmission admission = new VoterAdmission();
+        RaftConnectionLimiter admission = new RaftConnectionLimiter();
         GrpcServices.Customizer port = (builder, types) -> requests.customize(builder, types)
-                .channelFactory(PacedAccepts::newPort)
-                .protocolNegotiator(admission.before(InternalProtocolNegotiators.serverPlaintext()))
-                .intercept(new RecipientCheck(QuorumGroup.peerId(self)))
+                .channelFactory(RaftAcceptThrottle::newPort)
+                .protocolNegotiator(admission.wrap(InternalProtocolNegotiators.serverPlaintext()))
+                .intercept(new RaftRecipientInterceptor(RaftGroupMapper.peerId(self)))
                 .intercept(admission);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
-        config.tls().ifPresent(tls -> new VoterGate(tls).install(parameters, port, admission));
+        config.tls().ifPresent(tls -> new RaftPortAuthenticator(tls).install(parameters, port, admission));
         this.server = RaftServer.newBuilder()
-                .setServerId(QuorumGroup.peerId(self))
+                .setServerId(RaftGroupMapper.peerId(self))
                 .setGroup(group)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
@@ -129,7 +130,8 @@ public final class MetadataQuorum implements AutoCloseable {
                 .build();
         // Ratis keeps the first address that it learns for a peer, and reads its log only when it starts.
         server.getServerRpc()
-                .addRaftPeers(places.overrides().stream().map(QuorumGroup::peer).toList());
+                .addRaftPeers(
+                        places.overrides().stream().map(RaftGroupMapper::peer).toList());
         this.admin = new RaftAdmin(server, group, clientId, callIds, submitter);
     }
 
@@ -144,13 +146,13 @@ public final class MetadataQuorum implements AutoCloseable {
             QuorumConfig config, QuorumDirectory directory, List<Voter> formation, Listeners listeners)
             throws IOException {
         directory.form(formation);
-        RaftLogFiles.cutTornEntry(directory.raftDir());
+        RaftLogRecovery.cutTornEntry(directory.raftDir());
         MetadataQuorum quorum = new MetadataQuorum(config, directory, Voter.sorted(formation), listeners);
         try {
             quorum.server.start();
         } catch (IOException | RuntimeException failed) {
             quorum.close();
-            throw RaftLogFiles.damage(
+            throw RaftLogRecovery.damage(
                             config.dir(), directory.raftDir(), config.self().broker())
                     .orElse(new IOException("the Raft server cannot start: " + failed.getMessage(), failed));
         }
@@ -160,7 +162,7 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     /** Receives the state machine's notices about the server. */
-    private final class Failures implements MetadataStateMachine.Failures {
+    private final class Failures implements MetadataStateMachine.FailureListener {
         @Override
         public void broken(Throwable cause) {
             listeners.fatal().accept(cause);
@@ -169,7 +171,7 @@ public final class MetadataQuorum implements AutoCloseable {
         @Override
         public void logFailed(Throwable cause) {
             // Without a log a leader can neither commit nor notice it. Another voter takes over sooner when asked.
-            var unused = handOver(LOG_FAILED_HAND_OVER_MS)
+            var unused = transferLeadership(LOG_FAILED_TRANSFER_MS)
                     .whenComplete((done, failure) -> listeners.fatal().accept(cause));
         }
 
@@ -181,7 +183,7 @@ public final class MetadataQuorum implements AutoCloseable {
 
     /** The id that this quorum gives its cluster; known before the cluster is formed. */
     public String clusterId() {
-        return QuorumGroup.clusterIdOf(groupId);
+        return RaftGroupMapper.clusterIdOf(groupId);
     }
 
     /** The newest state that this voter has applied. */
@@ -196,11 +198,11 @@ public final class MetadataQuorum implements AutoCloseable {
 
     /** The leader as far as this voter knows. */
     public Optional<BrokerId> leader() {
-        return Optional.ofNullable(raft().leaderId()).map(QuorumGroup::brokerOf);
+        return Optional.ofNullable(raft().leaderId()).map(RaftGroupMapper::brokerOf);
     }
 
-    RaftView raft() {
-        return new RaftView(server, group, requests, places);
+    RaftServerView raft() {
+        return new RaftServerView(server, group, requests, places);
     }
 
     /**
@@ -209,11 +211,11 @@ public final class MetadataQuorum implements AutoCloseable {
      * INVALID_REQUEST (larger than {@link #COMMAND_BYTES_MAX}) and OUTCOME_UNKNOWN (leadership was lost, or the command
      * timed out).
      */
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         if (!raft().isLeader()) {
             return refused(ErrorCode.NOT_CONTROLLER, "broker " + config.self().broker() + " is not the controller");
         }
-        byte[] bytes = CommandCodec.toBytes(command);
+        byte[] bytes = MetadataCommandCodec.toBytes(command);
         if (bytes.length > COMMAND_BYTES_MAX) {
             // Ratis would depose the leader that hands such an entry to its log.
             return refused(
@@ -267,39 +269,39 @@ public final class MetadataQuorum implements AutoCloseable {
         });
     }
 
-    private static CommandReply replyOf(RaftClientReply reply, Throwable failure) {
+    private static MetadataCommandReply replyOf(RaftClientReply reply, Throwable failure) {
         Throwable cause = failure != null ? failure : reply.getException();
         if (cause == null) {
-            return ReplyCodec.fromBytes(reply.getMessage().getContent().toByteArray());
+            return MetadataReplyCodec.fromBytes(reply.getMessage().getContent().toByteArray());
         }
         return refusalOf(cause);
     }
 
-    private static CommandReply refusalOf(Throwable failure) {
+    private static MetadataCommandReply refusalOf(Throwable failure) {
         Throwable cause = FutureErrors.unwrap(failure);
         return switch (cause) {
             case LeaderNotReadyException notReady ->
-                CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is not ready yet");
+                MetadataCommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is not ready yet");
             // Ratis also throws this when the entry is already in the log.
             case ResourceUnavailableException full
             when String.valueOf(full.getMessage()).contains("add a pending write request") ->
-                CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller lost track of the command");
+                MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller lost track of the command");
             case ResourceUnavailableException full ->
-                CommandReply.refused(ErrorCode.BUSY, "the metadata log is overloaded");
+                MetadataCommandReply.refused(ErrorCode.BUSY, "the metadata log is overloaded");
             case LeaderSteppingDownException handingOver ->
-                CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is handing over");
+                MetadataCommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is handing over");
             case NotLeaderException deposed ->
-                CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller lost its leadership meanwhile");
+                MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller lost its leadership meanwhile");
             case TimeoutException late ->
-                CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no majority of voters answered in time");
+                MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no majority of voters answered in time");
             case RejectedExecutionException closed ->
-                CommandReply.refused(ErrorCode.UNAVAILABLE, "the broker is stopping");
-            default -> CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the metadata quorum failed: " + cause);
+                MetadataCommandReply.refused(ErrorCode.UNAVAILABLE, "the broker is stopping");
+            default -> MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the metadata quorum failed: " + cause);
         };
     }
 
-    private static CompletableFuture<CommandReply> refused(ErrorCode error, String message) {
-        return CompletableFuture.completedFuture(CommandReply.refused(error, message));
+    private static CompletableFuture<MetadataCommandReply> refused(ErrorCode error, String message) {
+        return CompletableFuture.completedFuture(MetadataCommandReply.refused(error, message));
     }
 
     /**
@@ -353,33 +355,35 @@ public final class MetadataQuorum implements AutoCloseable {
      * Transfers leadership to another voter, trying responsive voters with the longest log first. Completes with
      * whether one took over in time, and with false at once if there is none.
      */
-    public CompletableFuture<Boolean> handOver(long timeoutMs) {
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
         if (!raft().isLeader()) {
             return CompletableFuture.completedFuture(true);
         }
-        return handOver(
+        return transferLeadership(
                 new ArrayDeque<>(status().successors()), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
     }
 
-    private CompletableFuture<Boolean> handOver(Deque<QuorumStatus.VoterStatus> successors, long deadlineNs) {
+    private CompletableFuture<Boolean> transferLeadership(Deque<QuorumStatus.VoterStatus> successors, long deadlineNs) {
         long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
         QuorumStatus.VoterStatus next = successors.poll();
         if (next == null || leftMs <= 0) {
             return CompletableFuture.completedFuture(false);
         }
-        return admin.transferTo(next.voter(), Math.min(leftMs, HAND_OVER_TRY_MS))
+        return admin.transferTo(next.voter(), Math.min(leftMs, TRANSFER_ATTEMPT_MS))
                 .thenCompose(reply -> {
                     LOG.info("hand-over to broker {}: {}", next.broker(), reply.isOk() ? "done" : reply.message());
-                    return reply.isOk() ? CompletableFuture.completedFuture(true) : handOver(successors, deadlineNs);
+                    return reply.isOk()
+                            ? CompletableFuture.completedFuture(true)
+                            : transferLeadership(successors, deadlineNs);
                 });
     }
 
-    CompletableFuture<CommandReply> stepDown(long timeoutMs) {
+    CompletableFuture<MetadataCommandReply> stepDown(long timeoutMs) {
         return admin.stepDown(timeoutMs);
     }
 
     /** Transfers leadership to the given voter. The reply is OK once it leads, or VOTER_NOT_CAUGHT_UP on timeout. */
-    public CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs) {
         return admin.transferTo(voter, timeoutMs);
     }
 
@@ -389,7 +393,7 @@ public final class MetadataQuorum implements AutoCloseable {
      *
      * @param present the result of {@link #voters} when this was decided
      */
-    public CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         return admin.setVoters(present, wanted, timeoutMs);
     }
 

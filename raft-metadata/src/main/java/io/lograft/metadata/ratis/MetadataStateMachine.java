@@ -1,14 +1,14 @@
 package io.lograft.metadata.ratis;
 
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.RecordCodec;
-import io.lograft.metadata.codec.ReplyCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataRecordCodec;
+import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,7 +54,7 @@ final class MetadataStateMachine extends BaseStateMachine {
      * Receives the failures that this voter cannot recover from. Each is called at most once, and not while the server
      * is being closed.
      */
-    interface Failures {
+    interface FailureListener {
         /** The state is corrupt or cannot be kept. */
         void broken(Throwable cause);
 
@@ -66,10 +66,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private final Path storeDir;
-    private final CommittedListener listener;
+    private final MetadataCommitListener listener;
     private final Runnable leadershipChanged;
-    private final Failures failures;
-    private final CheckpointStorage checkpoints = new CheckpointStorage();
+    private final FailureListener failures;
+    private final RaftSnapshotStorage checkpoints = new RaftSnapshotStorage();
     private final Object lock = new Object();
     /** Null while paused or closed. Guarded by {@code lock}. */
     private MetadataStore store;
@@ -79,7 +79,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     private volatile boolean isClosing;
     private volatile boolean isStopped;
 
-    MetadataStateMachine(Path storeDir, CommittedListener listener, Runnable leadershipChanged, Failures failures) {
+    MetadataStateMachine(
+            Path storeDir, MetadataCommitListener listener, Runnable leadershipChanged, FailureListener failures) {
         this.storeDir = storeDir;
         this.listener = listener;
         this.leadershipChanged = leadershipChanged;
@@ -141,7 +142,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 checkpoints.restoreLatest(storeDir);
             } else if (checkpoints.firstLogIndex() == 0) {
                 LOG.warn("{}; it is rebuilt from the Raft log", damaged.getMessage());
-                CheckpointStorage.deleteTree(storeDir);
+                RaftSnapshotStorage.deleteTree(storeDir);
             } else {
                 throw incomplete(damaged.getMessage(), damaged);
             }
@@ -163,14 +164,15 @@ final class MetadataStateMachine extends BaseStateMachine {
                                 + firstLogIndex,
                         null);
             }
-            checkpoints.make(store);
+            checkpoints.create(store);
         }
         return checkpoints.latestPosition();
     }
 
     private IOException incomplete(String what, IOException cause) {
         return new IOException(
-                what + ". " + QuorumFormation.restart(QuorumGroup.brokerOf(getId()), storeDir.getParent()), cause);
+                what + ". " + QuorumFormation.restartAdvice(RaftGroupMapper.brokerOf(getId()), storeDir.getParent()),
+                cause);
     }
 
     /** A voter of an earlier build must not decide commands of a later version. */
@@ -190,7 +192,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
         List<MetadataRecord> records = new ArrayList<>();
         for (byte[] value : store.records()) {
-            records.add(RecordCodec.fromBytes(value));
+            records.add(MetadataRecordCodec.fromBytes(value));
         }
         return ClusterImage.empty().apply(index, records);
     }
@@ -219,14 +221,15 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private Message apply(TermIndex at, byte[] commandBytes) throws IOException {
         ClusterImage before = image;
-        Decision decision;
+        MetadataCommandResult decision;
         ClusterImage after;
         synchronized (lock) {
             // Paused: a checkpoint that covers this entry is about to replace the state. Or applied before a crash.
             if (store == null || at.getIndex() <= store.position().index()) {
                 return Message.EMPTY;
             }
-            decision = MetadataControl.decide(before, at.getIndex(), CommandCodec.fromBytes(commandBytes));
+            decision = MetadataCommandDispatcher.decide(
+                    before, at.getIndex(), MetadataCommandCodec.fromBytes(commandBytes));
             after = decision.records().isEmpty()
                     ? before
                     : requireKnown(before.apply(at.getIndex(), decision.records()));
@@ -247,14 +250,14 @@ final class MetadataStateMachine extends BaseStateMachine {
             if (record instanceof MetadataRecord.Removal removal) {
                 removal.removedKeys().forEach(key -> changes.add(MetadataStore.Change.remove(key)));
             } else {
-                changes.add(MetadataStore.Change.put(record.key(), RecordCodec.toBytes(record)));
+                changes.add(MetadataStore.Change.put(record.key(), MetadataRecordCodec.toBytes(record)));
             }
         }
         return changes;
     }
 
-    private static Message encode(CommandReply reply) {
-        ByteString bytes = UnsafeByteOperations.unsafeWrap(ReplyCodec.toBytes(reply));
+    private static Message encode(MetadataCommandReply reply) {
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(MetadataReplyCodec.toBytes(reply));
         return Message.valueOf(bytes);
     }
 
@@ -281,7 +284,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 long imageIndex = store.position().imageIndex();
                 store.write(new MetadataStore.Position(applied.getTerm(), applied.getIndex(), imageIndex), List.of());
             }
-            checkpoints.make(store);
+            checkpoints.create(store);
         }
         return applied.getIndex();
     }

@@ -73,12 +73,12 @@ public record QuorumConfig(
     }
 
     /** Returns a copy with another metadata directory. */
-    public QuorumConfig in(Path otherDir) {
+    public QuorumConfig withDir(Path otherDir) {
         return new QuorumConfig(self, voters, otherDir, bindHost, timings, limits, tls);
     }
 
     /** True where the configuration names this broker as a voter. */
-    public boolean isNamed() {
+    public boolean isConfiguredVoter() {
         return voters.stream().anyMatch(voter -> voter.broker().equals(self.broker()));
     }
 }

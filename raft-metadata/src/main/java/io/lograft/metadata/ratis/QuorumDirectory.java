@@ -52,17 +52,17 @@ public final class QuorumDirectory {
             boolean hasVoted,
             boolean isRemoved,
             Optional<UUID> group,
-            VoterPlaces places) {
+            VoterAddressOverrides places) {
 
         static Content fresh() {
-            return new Content(randomId(), List.of(), false, false, Optional.empty(), VoterPlaces.UNKNOWN);
+            return new Content(randomId(), List.of(), false, false, Optional.empty(), VoterAddressOverrides.UNKNOWN);
         }
 
         Content formedOf(List<Voter> voters) {
             return new Content(directoryId, voters, hasVoted, isRemoved, group, places);
         }
 
-        Content at(VoterPlaces now) {
+        Content at(VoterAddressOverrides now) {
             return new Content(directoryId, formation, hasVoted, isRemoved, group, now);
         }
 
@@ -98,7 +98,7 @@ public final class QuorumDirectory {
      */
     public static QuorumDirectory open(Path dir, BrokerId broker) throws IOException {
         Files.createDirectories(dir);
-        closeToOthers(dir);
+        restrictPermissions(dir);
         Path file = dir.resolve(FILE);
         boolean holdsGroup = holdsRaftGroup(dir);
         if (!Files.exists(file)) {
@@ -120,7 +120,7 @@ public final class QuorumDirectory {
     }
 
     /** The log and the store hold the hashes of passwords, in files whose modes Ratis and RocksDB choose. */
-    private static void closeToOthers(Path dir) {
+    private static void restrictPermissions(Path dir) {
         try {
             Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwx------"));
         } catch (IOException | UnsupportedOperationException notOurs) {
@@ -162,7 +162,7 @@ public final class QuorumDirectory {
                     Boolean.parseBoolean(properties.getProperty("has.voted")),
                     Boolean.parseBoolean(properties.getProperty("removed")),
                     Optional.ofNullable(properties.getProperty("group")).map(UUID::fromString),
-                    new VoterPlaces(
+                    new VoterAddressOverrides(
                             list(properties, "configured", VoterAddress::parse),
                             list(properties, "reached", Voter::parse)));
         } catch (IllegalArgumentException e) {
@@ -232,14 +232,15 @@ public final class QuorumDirectory {
                     .orElseThrow(() -> new IOException(group + " has no vote of broker " + broker));
             String directoryId = own + "0".repeat(DIRECTORY_ID_DIGITS - own.length());
             UUID id = UUID.fromString(group.getFileName().toString());
-            return new Content(directoryId, Voter.sorted(voters), true, false, Optional.of(id), VoterPlaces.UNKNOWN);
+            return new Content(
+                    directoryId, Voter.sorted(voters), true, false, Optional.of(id), VoterAddressOverrides.UNKNOWN);
         }
     }
 
     private static List<Voter> membersIn(Path group) throws IOException {
         LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(group.resolve(CONFIGURATION)));
         return entry.getConfigurationEntry().getPeersList().stream()
-                .map(peer -> QuorumGroup.voterOf(ProtoUtils.toRaftPeer(peer)))
+                .map(peer -> RaftGroupMapper.voterOf(ProtoUtils.toRaftPeer(peer)))
                 .toList();
     }
 
@@ -275,7 +276,7 @@ public final class QuorumDirectory {
 
     /** The id of the Raft group, derived from the founding voters unless they are not known any more in full. */
     UUID groupOf(List<Voter> voters) {
-        return content.group().orElseGet(() -> QuorumGroup.uuidOf(voters));
+        return content.group().orElseGet(() -> RaftGroupMapper.uuidOf(voters));
     }
 
     /** Durably stores the initial voters. Call it before the first vote. Later calls must pass the same voters. */
@@ -292,18 +293,18 @@ public final class QuorumDirectory {
     }
 
     /** Stores the controller's addresses of the members, which may have moved, before this voter joins. */
-    public void expect(List<Voter> members) throws IOException {
-        keep(new VoterPlaces(content.places().configured(), members));
+    public void storeMemberAddresses(List<Voter> members) throws IOException {
+        storeAddresses(new VoterAddressOverrides(content.places().configured(), members));
     }
 
     /** Applies edits of {@code metadata.voters} to the voters' addresses, and stores the result durably. */
-    VoterPlaces place(QuorumConfig config) throws IOException {
-        VoterPlaces before = content.places();
+    VoterAddressOverrides updateAddresses(QuorumConfig config) throws IOException {
+        VoterAddressOverrides before = content.places();
         List<Voter> members = storedMembers();
         try {
-            keep(
+            storeAddresses(
                     members.isEmpty()
-                            ? new VoterPlaces(config.voters(), before.overrides())
+                            ? new VoterAddressOverrides(config.voters(), before.overrides())
                             : before.after(config, members, content.formation()));
         } catch (IllegalArgumentException shared) {
             throw new IOException(shared.getMessage(), shared);
@@ -340,7 +341,7 @@ public final class QuorumDirectory {
         }
     }
 
-    private void keep(VoterPlaces places) throws IOException {
+    private void storeAddresses(VoterAddressOverrides places) throws IOException {
         if (!places.equals(content.places())) {
             content = content.at(places);
             store();
@@ -372,7 +373,7 @@ public final class QuorumDirectory {
     /** Starts over with a new directory id, moving the old files into the given subdirectory. */
     QuorumDirectory renew(String place) throws IOException {
         Path retired = dir.resolve(place);
-        CheckpointStorage.deleteTree(retired);
+        RaftSnapshotStorage.deleteTree(retired);
         Files.createDirectories(retired);
         for (String name : List.of(FILE, RAFT, STORE)) {
             Path part = dir.resolve(name);

@@ -99,27 +99,27 @@ public final class QuorumFormation {
             return new Outcome.Formed(report.formation());
         }
         BrokerId broker = self.address().broker();
-        BrokerId teller = report.self().address().broker();
+        BrokerId reporter = report.self().address().broker();
         List<Voter> known = report.voters().isEmpty() ? report.formation() : report.voters();
         for (Voter voter : known) {
             if (voter.address().broker().equals(broker)) {
                 return new Outcome.Outside("broker " + broker + " votes under directory " + voter.directoryId()
-                        + ", says voter " + teller + ", but its metadata directory is new, " + self.directoryId()
-                        + ": the votes in the old directory are lost. " + replacement(broker));
+                        + ", says voter " + reporter + ", but its metadata directory is new, " + self.directoryId()
+                        + ": the votes in the old directory are lost. " + replacementAdvice(broker));
             }
         }
-        return new Outcome.Outside("broker " + broker + " is not one of the voters, says voter " + teller
+        return new Outcome.Outside("broker " + broker + " is not one of the voters, says voter " + reporter
                 + "; to make it one: lograft metadata add-voter " + broker);
     }
 
     /** The operator's instructions for a voter whose directory is damaged. */
-    static String restart(BrokerId broker, Path metadataDir) {
+    static String restartAdvice(BrokerId broker, Path metadataDir) {
         return "Move " + metadataDir + " away and start the broker again; it continues without a vote. "
-                + replacement(broker);
+                + replacementAdvice(broker);
     }
 
     /** The operator's instructions for a voter that has lost its directory. */
-    public static String replacement(BrokerId broker) {
+    public static String replacementAdvice(BrokerId broker) {
         return "To replace it: lograft metadata replace-voter " + broker;
     }
 }

@@ -1,9 +1,9 @@
 package io.lograft.metadata.ratis;
 
-import io.lograft.metadata.codec.CommandCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,21 +32,23 @@ public final class QuorumRestore {
         }
         QuorumDirectory directory =
                 QuorumDirectory.open(config.dir(), config.self().broker());
-        RaftLogFiles.cutTornEntry(directory.raftDir());
+        RaftLogRecovery.cutTornEntry(directory.raftDir());
         Map<Long, LogEntryProto> entries = new HashMap<>();
         long timeMs = Files.getLastModifiedTime(config.dir()).toMillis();
-        for (Path file : RaftLogFiles.files(directory.raftDir())) {
+        for (Path file : RaftLogRecovery.files(directory.raftDir())) {
             timeMs = Math.max(timeMs, Files.getLastModifiedTime(file).toMillis());
-            MetadataReader.readEntries(file.toString(), entry -> entries.put(entry.getIndex(), entry));
+            MetadataFileReader.readEntries(file.toString(), entry -> entries.put(entry.getIndex(), entry));
         }
         try (MetadataStore store = MetadataStore.open(directory.storeDir())) {
             ClusterImage image = MetadataStateMachine.load(store);
             for (long index = store.position().index() + 1; entries.containsKey(index); index++) {
                 if (entries.get(index).hasStateMachineLogEntry()) {
                     MetadataCommand command =
-                            CommandCodec.fromBytes(MetadataStateMachine.commandBytes(entries.get(index)));
+                            MetadataCommandCodec.fromBytes(MetadataStateMachine.commandBytes(entries.get(index)));
                     image = image.apply(
-                            index, MetadataControl.decide(image, index, command).records());
+                            index,
+                            MetadataCommandDispatcher.decide(image, index, command)
+                                    .records());
                 }
             }
             if (image.clusterId().isEmpty()) {
@@ -67,7 +69,7 @@ public final class QuorumRestore {
      * Sets aside the directory's content, and makes it the only voter of a quorum that begins with this image. The Raft
      * group is a new one, so no voter of the former quorum can take part in it.
      */
-    public static void found(QuorumConfig config, ClusterImage image) throws IOException {
+    public static void bootstrap(QuorumConfig config, ClusterImage image) throws IOException {
         // Under a name of its own, as a second try must not delete the files that the first one set aside.
         QuorumDirectory directory =
                 QuorumDirectory.open(config.dir(), config.self().broker()).renew("before-" + image.index());
@@ -76,13 +78,14 @@ public final class QuorumRestore {
         MetadataStore.Position position = new MetadataStore.Position(TERM, image.index(), image.index());
         try (MetadataStore store = MetadataStore.open(directory.storeDir())) {
             store.write(position, MetadataStateMachine.changes(image.toRecords()));
-            store.checkpoint(Files.createDirectories(group.resolve("sm")).resolve(CheckpointStorage.nameOf(position)));
+            store.checkpoint(
+                    Files.createDirectories(group.resolve("sm")).resolve(RaftSnapshotStorage.nameOf(position)));
         }
         // Ratis resumes from a checkpoint only if the directory records a term.
         Files.writeString(
                 Files.createDirectories(group.resolve("current")).resolve("raft-meta"),
                 "term=" + TERM + "\nvotedFor=\n");
-        CheckpointStorage.forceTree(config.dir());
+        RaftSnapshotStorage.forceTree(config.dir());
         directory.form(alone);
     }
 }

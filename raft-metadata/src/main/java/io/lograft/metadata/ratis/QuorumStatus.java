@@ -46,7 +46,7 @@ public record QuorumStatus(
         }
 
         /** True if the voter has answered recently, and has acknowledged something to this leader. */
-        public boolean answers() {
+        public boolean isResponsive() {
             return isInContact() && matchIndex >= 0;
         }
     }
@@ -55,7 +55,7 @@ public record QuorumStatus(
     public List<VoterStatus> successors() {
         return voters.stream()
                 .filter(voter -> !leader.equals(Optional.of(voter.broker())))
-                .filter(VoterStatus::answers)
+                .filter(VoterStatus::isResponsive)
                 .sorted(Comparator.comparingLong(VoterStatus::matchIndex).reversed())
                 .toList();
     }

@@ -1,6 +1,6 @@
 package io.lograft.metadata.ratis;
 
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
@@ -56,16 +56,16 @@ final class RaftAdmin {
         CompletableFuture<RaftClientReply> start() throws IOException;
     }
 
-    private CompletableFuture<RaftClientReply> ask(Call call, long timeoutMs) {
+    private CompletableFuture<RaftClientReply> send(Call call, long timeoutMs) {
         CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
         try {
             executor.execute(() -> {
                 try {
-                    var unused = call.start().whenComplete((answer, failure) -> {
+                    var unused = call.start().whenComplete((response, failure) -> {
                         if (failure != null) {
                             reply.completeExceptionally(failure);
                         } else {
-                            reply.complete(answer);
+                            reply.complete(response);
                         }
                     });
                 } catch (IOException | RuntimeException e) {
@@ -82,28 +82,28 @@ final class RaftAdmin {
      * Makes another voter the leader. Ratis waits until that one has the whole log and takes no commands meanwhile, so
      * the time should be short; after it the old leader goes on.
      */
-    CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
+    CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs) {
         BrokerId to = voter.address().broker();
-        return transfer(QuorumGroup.peerId(voter), timeoutMs, "broker " + to + " did not take over");
+        return transfer(RaftGroupMapper.peerId(voter), timeoutMs, "broker " + to + " did not take over");
     }
 
     /**
      * Makes the leader a follower, so that an election follows. Unlike a transfer, it works before the leader's first
      * commit.
      */
-    CompletableFuture<CommandReply> stepDown(long timeoutMs) {
+    CompletableFuture<MetadataCommandReply> stepDown(long timeoutMs) {
         return transfer(null, timeoutMs, "the leader did not step down");
     }
 
-    private CompletableFuture<CommandReply> transfer(RaftPeerId successor, long timeoutMs, String failureText) {
+    private CompletableFuture<MetadataCommandReply> transfer(RaftPeerId successor, long timeoutMs, String failureText) {
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 clientId, server.getId(), group.getGroupId(), callIds.getAndIncrement(), successor, timeoutMs);
-        return ask(() -> server.transferLeadershipAsync(request), timeoutMs + 500)
+        return send(() -> server.transferLeadershipAsync(request), timeoutMs + 500)
                 .handle((reply, failure) -> outcome(reply, failure, failureText));
     }
 
     /** Changes the voters to {@code wanted} if they still equal {@code present}. One may join, and one may leave. */
-    CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
+    CompletableFuture<MetadataCommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 clientId,
                 server.getId(),
@@ -114,54 +114,56 @@ final class RaftAdmin {
                         .setServersInNewConf(peers(wanted))
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                         .build());
-        return ask(() -> server.setConfigurationAsync(request), timeoutMs)
+        return send(() -> server.setConfigurationAsync(request), timeoutMs)
                 .handle((reply, failure) -> outcome(reply, failure, "the voters could not be changed"));
     }
 
     private static List<RaftPeer> peers(List<Voter> voters) {
-        return voters.stream().map(QuorumGroup::peer).toList();
+        return voters.stream().map(RaftGroupMapper::peer).toList();
     }
 
     /** Makes a checkpoint now, so that the log can be purged; the future gives its index. */
     CompletableFuture<Long> checkpoint() {
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 clientId, server.getId(), group.getGroupId(), callIds.getAndIncrement(), CHECKPOINT_TIMEOUT_MS, 1);
-        return ask(() -> server.snapshotManagementAsync(request), 2 * CHECKPOINT_TIMEOUT_MS)
+        return send(() -> server.snapshotManagementAsync(request), 2 * CHECKPOINT_TIMEOUT_MS)
                 .thenApply(RaftClientReply::getLogIndex);
     }
 
-    private static CommandReply outcome(RaftClientReply reply, Throwable failure, String what) {
+    private static MetadataCommandReply outcome(RaftClientReply reply, Throwable failure, String what) {
         Throwable cause = failure != null ? failure : reply.getException();
         if (cause == null) {
-            return CommandReply.OK;
+            return MetadataCommandReply.OK;
         }
         Throwable root = FutureErrors.unwrap(cause);
         LOG.info("{}: {}", what, root.toString());
-        CommandReply refusal = refusal(root);
-        return CommandReply.refused(refusal.error(), what + ": " + refusal.message());
+        MetadataCommandReply refusal = refusal(root);
+        return MetadataCommandReply.refused(refusal.error(), what + ": " + refusal.message());
     }
 
     /** Translates a Ratis exception into an error for operators. The original is in the log. */
-    static CommandReply refusal(Throwable cause) {
+    static MetadataCommandReply refusal(Throwable cause) {
         return switch (cause) {
             case NotLeaderException deposed ->
-                CommandReply.refused(ErrorCode.NOT_CONTROLLER, "this broker is no longer the controller");
+                MetadataCommandReply.refused(ErrorCode.NOT_CONTROLLER, "this broker is no longer the controller");
             case LeaderNotReadyException notReady ->
-                CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller was only just elected");
+                MetadataCommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller was only just elected");
             case LeaderSteppingDownException handingOver ->
-                CommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is handing over");
+                MetadataCommandReply.refused(ErrorCode.CONTROLLER_UNAVAILABLE, "the controller is handing over");
             case ReconfigurationInProgressException busy ->
-                CommandReply.refused(ErrorCode.VOTER_CHANGE_IN_PROGRESS, "another change of the voters is under way");
+                MetadataCommandReply.refused(
+                        ErrorCode.VOTER_CHANGE_IN_PROGRESS, "another change of the voters is under way");
             case ReconfigurationTimeoutException late ->
-                CommandReply.refused(
+                MetadataCommandReply.refused(
                         ErrorCode.VOTER_NOT_CAUGHT_UP,
                         "the new voter does not answer the controller; check that its Raft port can be reached, and try again");
             case TransferLeadershipException refused ->
-                CommandReply.refused(ErrorCode.VOTER_NOT_CAUGHT_UP, "the election was not won in time; try again");
+                MetadataCommandReply.refused(
+                        ErrorCode.VOTER_NOT_CAUGHT_UP, "the election was not won in time; try again");
             case RejectedExecutionException closed ->
-                CommandReply.refused(ErrorCode.UNAVAILABLE, "the broker is stopping");
-            case TimeoutException late -> CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer in time");
-            default -> CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller's log has the cause");
+                MetadataCommandReply.refused(ErrorCode.UNAVAILABLE, "the broker is stopping");
+            case TimeoutException late -> MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer in time");
+            default -> MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the controller's log has the cause");
         };
     }
 }

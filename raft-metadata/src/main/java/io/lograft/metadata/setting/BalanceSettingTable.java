@@ -1,16 +1,16 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.NumberRange.ints;
-import static io.lograft.metadata.setting.NumberRange.longsFrom;
-import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
+import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 import java.time.Duration;
 
 /** The settings of healing and balancing. The metadata hold them from version 6 on. */
 public final class BalanceSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.BALANCE);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.BALANCE);
 
     public static final Setting<String> MODE = ROWS.broker("balance.mode", oneOf("off", "advise", "heal", "even"))
             .changes(AT_RUN_TIME)

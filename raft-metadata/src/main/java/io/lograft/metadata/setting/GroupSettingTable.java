@@ -1,14 +1,14 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.NumberRange.ints;
-import static io.lograft.metadata.setting.NumberRange.intsFrom;
-import static io.lograft.metadata.setting.NumberRange.longsFrom;
-import static io.lograft.metadata.setting.SettingRows.DAY_MS;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
+import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
+import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 /** The settings of consumer groups and their offsets. */
 public final class GroupSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.GROUPS);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.GROUPS);
 
     public static final Setting<Integer> OFFSETS_PARTITIONS = ROWS.broker(
                     "offsets.topic.num.partitions", ints(1, 10_000))

@@ -1,14 +1,14 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 import java.time.Duration;
 
 /** The settings by which the controller finds sick brokers. The metadata hold them from version 7 on. */
 public final class HealthSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.HEALTH);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.HEALTH);
 
     public static final Setting<String> MODE = ROWS.broker("health.mode", oneOf("act", "advise"))
             .byDefault("act")

@@ -1,11 +1,11 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.text;
-import static io.lograft.metadata.setting.NumberRange.ints;
+import static io.lograft.metadata.setting.AllowedSettingValues.text;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
 
 /** Defines the broker settings for mirrors, which copy topics from another cluster. */
 public final class MirrorSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.MIRRORS);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.MIRRORS);
 
     public static final Setting<String> MIRROR_CONFIG_DIR = ROWS.broker("mirror.config.dir", text("a directory"))
             .described("The directory with the client.properties files that mirrors name with --from-config. Every"

@@ -1,11 +1,11 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.list;
-import static io.lograft.metadata.setting.AllowedValues.matching;
-import static io.lograft.metadata.setting.AllowedValues.text;
-import static io.lograft.metadata.setting.NumberRange.ints;
-import static io.lograft.metadata.setting.NumberRange.intsFrom;
-import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.AllowedSettingValues.list;
+import static io.lograft.metadata.setting.AllowedSettingValues.matching;
+import static io.lograft.metadata.setting.AllowedSettingValues.text;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
+import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 
 import java.time.Duration;
@@ -15,7 +15,7 @@ public final class NetworkSettingTable {
     /** The value of {@link #ROLES} for a node without replicas. */
     public static final String CONTROLLER_ONLY = "controller";
 
-    static final SettingRows ROWS = new SettingRows(SettingSection.NETWORK);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.NETWORK);
 
     public static final Setting<Integer> BROKER_ID = ROWS.broker("broker.id", intsFrom(0))
             .kafkaKey("node.id")
@@ -133,7 +133,7 @@ public final class NetworkSettingTable {
                     "The broker closes a Kafka connection without traffic, and a gRPC connection without calls, after"
                             + " this time. -1 keeps them open.");
 
-    public static final Setting<Duration> FAILED_SIGN_IN_DELAY = ROWS.broker(
+    public static final Setting<Duration> FAILED_AUTHENTICATION_DELAY = ROWS.broker(
                     "connection.failed.authentication.delay.ms", millis(0, Integer.MAX_VALUE))
             .byDefault(100)
             .described("How long the broker waits before it refuses a wrong password or token, at every listener.");

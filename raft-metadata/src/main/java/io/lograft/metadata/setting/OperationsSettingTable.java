@@ -1,10 +1,10 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.list;
-import static io.lograft.metadata.setting.AllowedValues.matching;
-import static io.lograft.metadata.setting.AllowedValues.text;
-import static io.lograft.metadata.setting.NumberRange.ints;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.list;
+import static io.lograft.metadata.setting.AllowedSettingValues.matching;
+import static io.lograft.metadata.setting.AllowedSettingValues.text;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 
@@ -15,7 +15,7 @@ import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 public final class OperationsSettingTable {
     private static final String LEVEL = "([\\w.$]+=)?(?i:trace|debug|info|warn|error|off)";
 
-    static final SettingRows ROWS = new SettingRows(SettingSection.OPERATIONS);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.OPERATIONS);
 
     public static final Setting<String> RACK = ROWS.broker(
                     "broker.rack", matching("\\P{Cc}{1,100}", "a name of up to 100 characters"))

@@ -1,15 +1,15 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.matching;
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.NumberRange.ints;
-import static io.lograft.metadata.setting.NumberRange.intsFrom;
-import static io.lograft.metadata.setting.SettingRows.DAY_MS;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.matching;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
+import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 /** The settings of queues, which Kafka calls share groups. */
 public final class QueueSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.QUEUES);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.QUEUES);
 
     public static final Setting<String> SHARE_OFFSET_RESET = ofQueues(
                     "share.auto.offset.reset",
@@ -132,11 +132,12 @@ public final class QueueSettingTable {
 
     private QueueSettingTable() {}
 
-    private static <T> SettingDraft<T> ofQueues(String key, AllowedValues<T> values) {
+    private static <T> SettingBuilder<T> ofQueues(String key, AllowedSettingValues<T> values) {
         return ROWS.withoutBrokerKey(values).groupKey(key).newInMetadata();
     }
 
-    private static <T> SettingDraft<T> ofQueuesAndBrokers(String key, String groupKey, AllowedValues<T> values) {
+    private static <T> SettingBuilder<T> ofQueuesAndBrokers(
+            String key, String groupKey, AllowedSettingValues<T> values) {
         return ROWS.broker(key, values).groupKey(groupKey).newInMetadata();
     }
 }

@@ -1,13 +1,13 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.list;
-import static io.lograft.metadata.setting.AllowedValues.text;
-import static io.lograft.metadata.setting.NumberRange.ints;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.list;
+import static io.lograft.metadata.setting.AllowedSettingValues.text;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
 
 /** The settings of the metadata quorum. */
 public final class QuorumSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.QUORUM);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.QUORUM);
 
     public static final Setting<String> METADATA_VOTERS = ROWS.broker(
                     "metadata.voters", list("ID@HOST:PORT[/GRPC_PORT],… for up to 7 brokers, best an odd number"))

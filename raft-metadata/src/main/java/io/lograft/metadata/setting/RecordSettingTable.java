@@ -1,13 +1,13 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.NumberRange.ints;
-import static io.lograft.metadata.setting.NumberRange.intsFrom;
-import static io.lograft.metadata.setting.NumberRange.longsFrom;
-import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
+import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
-import static io.lograft.metadata.setting.SettingRows.DAY_MS;
+import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 import io.lograft.record.RecordBatch;
 import java.time.Duration;
@@ -20,7 +20,7 @@ public final class RecordSettingTable {
     /** No batch is larger: with its envelope it must fit a message of 16 MiB to every replica and reader. */
     public static final int BATCH_BYTES_LIMIT = RecordBatch.SIZE_BYTES_LIMIT;
 
-    static final SettingRows ROWS = new SettingRows(SettingSection.RECORDS);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.RECORDS);
 
     public static final Setting<Integer> MESSAGE_BYTES_MAX = ROWS.broker(
                     "message.max.bytes", intsFrom(1).adjustedTo(1, BATCH_BYTES_LIMIT))

@@ -1,17 +1,17 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.matching;
-import static io.lograft.metadata.setting.NumberRange.longsFrom;
-import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.matching;
+import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME_WITH_KAFKA_PARITY;
-import static io.lograft.metadata.setting.SettingRows.DAY_MS;
+import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 import java.time.Duration;
 
 /** The settings of remote storage. */
 public final class RemoteSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.REMOTE);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.REMOTE);
 
     public static final Setting<String> REMOTE_URL = ROWS.broker(
                     "remote.storage.url",
@@ -125,7 +125,7 @@ public final class RemoteSettingTable {
 
     private RemoteSettingTable() {}
 
-    private static <T> SettingDraft<T> ofRemoteTopics(String key, AllowedValues<T> values) {
+    private static <T> SettingBuilder<T> ofRemoteTopics(String key, AllowedSettingValues<T> values) {
         return ROWS.withoutBrokerKey(values).topicKey(key).newInMetadata();
     }
 }

@@ -1,16 +1,16 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.NumberRange.longsFrom;
-import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 
 import java.time.Duration;
 
 /** The settings of replication, fencing and leadership. */
 public final class ReplicationSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.REPLICATION);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.REPLICATION);
 
     public static final Setting<Duration> REPLICA_LAG_MAX = ROWS.broker(
                     "replica.lag.time.max.ms", millis(100, Long.MAX_VALUE).adjustedTo(100, 3_600_000))

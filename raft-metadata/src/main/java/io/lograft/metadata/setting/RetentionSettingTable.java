@@ -1,13 +1,13 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.anyOf;
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.ratio;
-import static io.lograft.metadata.setting.NumberRange.intsFrom;
-import static io.lograft.metadata.setting.NumberRange.longsFrom;
-import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.AllowedSettingValues.anyOf;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.ratio;
+import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
-import static io.lograft.metadata.setting.SettingRows.DAY_MS;
+import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 import java.time.Duration;
 import java.util.Set;
@@ -20,7 +20,7 @@ public final class RetentionSettingTable {
     /** The {@link #CLEANUP_POLICY} value that enables compaction. */
     public static final String COMPACT = "compact";
 
-    static final SettingRows ROWS = new SettingRows(SettingSection.RETENTION);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.RETENTION);
 
     public static final Setting<Set<String>> CLEANUP_POLICY = ROWS.broker("log.cleanup.policy", anyOf(DELETE, COMPACT))
             .topicKey("cleanup.policy")

@@ -1,13 +1,13 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
 
 /** The settings that say which schemas the records of a topic must have. They need metadata version 6. */
 public final class SchemaSettingTable {
     private static final String CONFLUENT_PACKAGE = "io.confluent.kafka.serializers.subject.";
 
-    static final SettingRows ROWS = new SettingRows(SettingSection.SCHEMAS);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.SCHEMAS);
 
     /**
      * The validation settings for either record keys or record values. Lograft's settings take precedence over

@@ -1,12 +1,12 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.list;
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.AllowedValues.text;
+import static io.lograft.metadata.setting.AllowedSettingValues.list;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.AllowedSettingValues.text;
 
 /** Defines the settings for TLS, authentication and auditing. */
 public final class SecuritySettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.SECURITY);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.SECURITY);
 
     private static final String MECHANISMS =
             "SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI, PLAIN or OAUTHBEARER, several with commas";

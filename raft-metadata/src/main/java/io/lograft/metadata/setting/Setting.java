@@ -17,7 +17,7 @@ import java.util.function.Function;
 public record Setting<T>(
         SettingSection section,
         Keys keys,
-        AllowedValues<T> values,
+        AllowedSettingValues<T> values,
         Optional<String> defaultText,
         Change change,
         boolean isNewInMetadata,
@@ -131,7 +131,7 @@ public record Setting<T>(
         return new Setting<>(
                 section,
                 keys,
-                new AllowedValues.Converted<>(values, conversion),
+                new AllowedSettingValues.Converted<>(values, conversion),
                 defaultText,
                 change,
                 isNewInMetadata,

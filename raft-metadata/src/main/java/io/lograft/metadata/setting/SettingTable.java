@@ -56,12 +56,12 @@ public final class SettingTable {
         return Optional.ofNullable(BY_KAFKA_KEY.get(name)).map(Setting::key).orElse(name);
     }
 
-    private static SettingRows rowsOf(SettingSection section) {
+    private static SettingSectionBuilder rowsOf(SettingSection section) {
         return switch (section) {
             case NETWORK -> NetworkSettingTable.ROWS;
             case QUORUM -> QuorumSettingTable.ROWS;
             case TOPICS -> TopicSettingTable.ROWS;
-            case POLICIES -> PolicySettingTable.ROWS;
+            case POLICIES -> TopicPolicySettingTable.ROWS;
             case STORAGE -> StorageSettingTable.ROWS;
             case RETENTION -> RetentionSettingTable.ROWS;
             case REMOTE -> RemoteSettingTable.ROWS;
@@ -76,7 +76,7 @@ public final class SettingTable {
             case MIRRORS -> MirrorSettingTable.ROWS;
             case OPERATIONS -> OperationsSettingTable.ROWS;
             case SECURITY -> SecuritySettingTable.ROWS;
-            case COMPATIBILITY -> CompatibilitySettingTable.ROWS;
+            case COMPATIBILITY -> KafkaCompatibilitySettingTable.ROWS;
         };
     }
 

@@ -1,14 +1,14 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.list;
-import static io.lograft.metadata.setting.NumberRange.ints;
-import static io.lograft.metadata.setting.NumberRange.intsFrom;
-import static io.lograft.metadata.setting.NumberRange.longsFrom;
+import static io.lograft.metadata.setting.AllowedSettingValues.list;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
+import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.longsFrom;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 /** The settings of log directories and segment files. */
 public final class StorageSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.STORAGE);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.STORAGE);
 
     public static final Setting<String> LOG_DIRS = ROWS.broker("log.dirs", list("directories, separated by commas"))
             .byDefault("./data/log")

@@ -1,13 +1,13 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.AllowedValues.flag;
-import static io.lograft.metadata.setting.AllowedValues.oneOf;
-import static io.lograft.metadata.setting.NumberRange.ints;
+import static io.lograft.metadata.setting.AllowedSettingValues.flag;
+import static io.lograft.metadata.setting.AllowedSettingValues.oneOf;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 
 /** The settings that govern how topics are created, written to and deleted. */
 public final class TopicSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.TOPICS);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.TOPICS);
 
     public static final Setting<Boolean> CREATES_TOPICS = ROWS.broker("auto.create.topics.enable", flag())
             .byDefault(true)

@@ -1,15 +1,15 @@
 package io.lograft.metadata.setting;
 
-import static io.lograft.metadata.setting.NumberRange.ints;
-import static io.lograft.metadata.setting.NumberRange.intsFrom;
-import static io.lograft.metadata.setting.NumberRange.millis;
-import static io.lograft.metadata.setting.SettingRows.DAY_MS;
+import static io.lograft.metadata.setting.NumericSettingRange.ints;
+import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
+import static io.lograft.metadata.setting.NumericSettingRange.millis;
+import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
 import java.time.Duration;
 
 /** The settings of transactions. */
 public final class TransactionSettingTable {
-    static final SettingRows ROWS = new SettingRows(SettingSection.TRANSACTIONS);
+    static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.TRANSACTIONS);
 
     public static final Setting<Integer> TRANSACTION_TIMEOUT_MAX = ROWS.broker(
                     "transaction.max.timeout.ms", intsFrom(1))

@@ -15,7 +15,6 @@ import io.lograft.access.StoredPassword;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.ElectionKind;
@@ -27,6 +26,7 @@ import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -121,15 +121,15 @@ final class CodecGoldenTest {
             golden.put(parts[0], HexFormat.of().parseHex(parts[1]));
         }
         for (MetadataCommand command : commands()) {
-            assertThat(CommandCodec.fromBytes(golden.get(name("command", command))))
+            assertThat(MetadataCommandCodec.fromBytes(golden.get(name("command", command))))
                     .isEqualTo(command);
         }
         for (MetadataRecord record : records()) {
-            assertThat(RecordCodec.fromBytes(golden.get(name("record", record))))
+            assertThat(MetadataRecordCodec.fromBytes(golden.get(name("record", record))))
                     .isEqualTo(record);
         }
-        for (CommandReply reply : replies()) {
-            assertThat(ReplyCodec.fromBytes(golden.get(name("reply", reply.result()))))
+        for (MetadataCommandReply reply : replies()) {
+            assertThat(MetadataReplyCodec.fromBytes(golden.get(name("reply", reply.result()))))
                     .isEqualTo(reply);
         }
     }
@@ -145,16 +145,16 @@ final class CodecGoldenTest {
             assertThat(records).anyMatch(kind::isAssignableFrom);
         }
         assertThat(replies().stream().map(reply -> reply.result().getClass()).collect(Collectors.toSet()))
-                .isEqualTo(Set.of(CommandReply.Result.class.getPermittedSubclasses()));
+                .isEqualTo(Set.of(MetadataCommandReply.Result.class.getPermittedSubclasses()));
     }
 
     @Test
     void aDrainThatAsksForSafetyDiffersInOneFieldOnly() {
-        byte[] plain = CommandCodec.toBytes(new MetadataCommand.DrainBroker(REF));
-        byte[] safe = CommandCodec.toBytes(new MetadataCommand.DrainBroker(REF, true));
+        byte[] plain = MetadataCommandCodec.toBytes(new MetadataCommand.DrainBroker(REF));
+        byte[] safe = MetadataCommandCodec.toBytes(new MetadataCommand.DrainBroker(REF, true));
         assertThat(HexFormat.of().formatHex(plain)).isEqualTo("32070a05080110ac02");
         assertThat(HexFormat.of().formatHex(safe)).isEqualTo("32090a05080110ac021001");
-        assertThat(CommandCodec.fromBytes(safe)).isEqualTo(new MetadataCommand.DrainBroker(REF, true));
+        assertThat(MetadataCommandCodec.fromBytes(safe)).isEqualTo(new MetadataCommand.DrainBroker(REF, true));
     }
 
     @Test
@@ -169,11 +169,12 @@ final class CodecGoldenTest {
         MetadataRecord moving = new MetadataRecord.PartitionRecord(
                 PARTITION, replicas, isr, List.of(), List.of(), 0, 1, 2, -1, Optional.of(change));
         String plain = HexFormat.of()
-                .formatHex(RecordCodec.toProto(still).getPartition().toByteArray());
+                .formatHex(MetadataRecordCodec.toProto(still).getPartition().toByteArray());
         String longer = HexFormat.of()
-                .formatHex(RecordCodec.toProto(moving).getPartition().toByteArray());
+                .formatHex(MetadataRecordCodec.toProto(moving).getPartition().toByteArray());
         assertThat(longer).isEqualTo(plain + "5a0a" + "0a020100" + "120101" + "18ac02");
-        assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(moving))).isEqualTo(moving);
+        assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(moving)))
+                .isEqualTo(moving);
     }
 
     @Test
@@ -183,8 +184,10 @@ final class CodecGoldenTest {
                 TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(), false, TopicGrowth.NONE, 3, 7_000);
 
         assertThat(command.neededVersion()).isEqualTo(Feature.HEALING.version());
-        assertThat(CommandCodec.fromBytes(CommandCodec.toBytes(command))).isEqualTo(command);
-        assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(record))).isEqualTo(record);
+        assertThat(MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)))
+                .isEqualTo(command);
+        assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(record)))
+                .isEqualTo(record);
     }
 
     @Test
@@ -194,8 +197,8 @@ final class CodecGoldenTest {
         backwards.put("retention.ms", "1000");
         MetadataRecord.TopicRecord record =
                 new MetadataRecord.TopicRecord(TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(backwards), true);
-        assertThat(RecordCodec.toBytes(record))
-                .isEqualTo(RecordCodec.toBytes(records().get(3)));
+        assertThat(MetadataRecordCodec.toBytes(record))
+                .isEqualTo(MetadataRecordCodec.toBytes(records().get(3)));
     }
 
     @Test
@@ -204,12 +207,12 @@ final class CodecGoldenTest {
                 .setUnknownFields(unknownField(99))
                 .build()
                 .toByteArray();
-        assertThatThrownBy(() -> CommandCodec.fromBytes(newCommand))
+        assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(newCommand))
                 .isInstanceOf(UnknownMetadataException.class)
                 .hasMessageContaining("99");
-        StoredCommand.Builder newField = CommandCodec.toProto(new MetadataCommand.NoOp()).toBuilder();
+        StoredCommand.Builder newField = MetadataCommandCodec.toProto(new MetadataCommand.NoOp()).toBuilder();
         newField.setNoOp(StoredCommand.NoOp.newBuilder().setUnknownFields(unknownField(7)));
-        assertThatThrownBy(() -> CommandCodec.fromProto(newField.build()))
+        assertThatThrownBy(() -> MetadataCommandCodec.fromProto(newField.build()))
                 .isInstanceOf(UnknownMetadataException.class)
                 .hasMessageContaining("NO_OP")
                 .hasMessageContaining("7");
@@ -217,39 +220,40 @@ final class CodecGoldenTest {
                 .setUnknownFields(unknownField(99))
                 .build()
                 .toByteArray();
-        assertThatThrownBy(() -> RecordCodec.fromBytes(newRecord))
+        assertThatThrownBy(() -> MetadataRecordCodec.fromBytes(newRecord))
                 .isInstanceOf(UnknownMetadataException.class)
                 .hasMessageContaining("99");
     }
 
     @Test
     void whatIsNoMessageOrHasImpossibleValuesIsRefused() {
-        assertThatThrownBy(() -> CommandCodec.fromBytes(new byte[] {1, 2, 3}))
+        assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(new byte[] {1, 2, 3}))
                 .isInstanceOf(UnknownMetadataException.class);
-        assertThatThrownBy(() -> CommandCodec.fromBytes(new byte[0])).isInstanceOf(UnknownMetadataException.class);
-        StoredRecord.Builder shortId = RecordCodec.toProto(records().get(3)).toBuilder();
+        assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(new byte[0]))
+                .isInstanceOf(UnknownMetadataException.class);
+        StoredRecord.Builder shortId = MetadataRecordCodec.toProto(records().get(3)).toBuilder();
         shortId.getTopicBuilder().setTopicId(ByteString.copyFromUtf8("short"));
-        assertThatThrownBy(() -> RecordCodec.fromProto(shortId.build()))
+        assertThatThrownBy(() -> MetadataRecordCodec.fromProto(shortId.build()))
                 .isInstanceOf(UnknownMetadataException.class)
                 .hasMessageContaining("TOPIC")
                 .hasMessageContaining("16 bytes");
-        StoredRecord.Builder noMode = RecordCodec.toProto(records().get(3)).toBuilder();
+        StoredRecord.Builder noMode = MetadataRecordCodec.toProto(records().get(3)).toBuilder();
         noMode.getTopicBuilder().clearFlushMode();
-        assertThatThrownBy(() -> RecordCodec.fromProto(noMode.build()))
+        assertThatThrownBy(() -> MetadataRecordCodec.fromProto(noMode.build()))
                 .isInstanceOf(UnknownMetadataException.class)
                 .hasMessageContaining("flush mode");
     }
 
     private static Map<String, byte[]> encoded() {
         Map<String, byte[]> bytes = new LinkedHashMap<>();
-        commands().forEach(command -> bytes.put(name("command", command), CommandCodec.toBytes(command)));
-        records().forEach(record -> bytes.put(name("record", record), RecordCodec.toBytes(record)));
-        replies().forEach(reply -> bytes.put(name("reply", reply.result()), ReplyCodec.toBytes(reply)));
+        commands().forEach(command -> bytes.put(name("command", command), MetadataCommandCodec.toBytes(command)));
+        records().forEach(record -> bytes.put(name("record", record), MetadataRecordCodec.toBytes(record)));
+        replies().forEach(reply -> bytes.put(name("reply", reply.result()), MetadataReplyCodec.toBytes(reply)));
         return bytes;
     }
 
     private static String name(String kind, Object value) {
-        if (value instanceof MetadataCommand.AlterMirror(MirrorChange.OfProgress step)) {
+        if (value instanceof MetadataCommand.AlterMirror(MirrorChange.ProgressChange step)) {
             return name(kind + ".AlterMirror", step);
         }
         return kind + "." + value.getClass().getSimpleName();
@@ -420,14 +424,14 @@ final class CodecGoldenTest {
                 new MetadataRecord.RemoveLinkRecord(TOPIC));
     }
 
-    private static List<CommandReply> replies() {
-        CommandReply refused = CommandReply.refused(ErrorCode.UNKNOWN_TOPIC, "no topic");
+    private static List<MetadataCommandReply> replies() {
+        MetadataCommandReply refused = MetadataCommandReply.refused(ErrorCode.UNKNOWN_TOPIC, "no topic");
         return Arrays.asList(
                 refused,
-                CommandReply.ok(new CommandReply.Registered(300)),
-                CommandReply.ok(new CommandReply.TopicOutcome(TOPIC, 6, 3)),
-                CommandReply.ok(new CommandReply.ProducerIdBlock(5000, 1000)),
-                CommandReply.ok(new CommandReply.PartitionsChanged(12)),
-                CommandReply.ok(new CommandReply.Parts(List.of(CommandReply.OK, refused))));
+                MetadataCommandReply.ok(new MetadataCommandReply.Registered(300)),
+                MetadataCommandReply.ok(new MetadataCommandReply.TopicOutcome(TOPIC, 6, 3)),
+                MetadataCommandReply.ok(new MetadataCommandReply.ProducerIdBlock(5000, 1000)),
+                MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(12)),
+                MetadataCommandReply.ok(new MetadataCommandReply.Parts(List.of(MetadataCommandReply.OK, refused))));
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -18,7 +18,7 @@ final class KafkaAddressesTest {
 
     private final MetadataWorld world = MetadataWorld.withBrokers(3);
 
-    private CommandReply announce(BrokerRef broker) {
+    private MetadataCommandReply announce(BrokerRef broker) {
         return world.submit(new MetadataCommand.AnnounceKafkaAddresses(broker, ADDRESSES));
     }
 

@@ -77,7 +77,7 @@ public final class MetadataInvariants {
             assertThat(isDue).as(what).isEqualTo(isDue && isAwaited(image, partition, change));
         });
         if (!partition.eligible().isEmpty()) {
-            assertThat(partition.isr().size()).as(what).isLessThan(topic.minimum(partition));
+            assertThat(partition.isr().size()).as(what).isLessThan(topic.effectiveMinIsr(partition));
         }
         if (partition.hasLeader()) {
             assertThat(partition.isr()).as(what).contains(new BrokerId(partition.leader()));
@@ -195,7 +195,7 @@ public final class MetadataInvariants {
             int copies = before.isr().size() + before.eligible().size();
             assertThat(after.isr().size() + after.eligible().size())
                     .as(what)
-                    .isGreaterThanOrEqualTo(Math.min(topic.minimum(after), copies));
+                    .isGreaterThanOrEqualTo(Math.min(topic.effectiveMinIsr(after), copies));
         }
     }
 

@@ -2,11 +2,11 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
@@ -48,9 +48,9 @@ public final class MetadataWorld {
         return history;
     }
 
-    public CommandReply submit(MetadataCommand command) {
+    public MetadataCommandReply submit(MetadataCommand command) {
         long index = image.index() + 1;
-        Decision decision = MetadataControl.decide(image, index, command);
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, index, command);
         ClusterImage after = image.apply(index, decision.records());
         invariants.check(image, command, after);
         history.add(decision.records());
@@ -85,7 +85,7 @@ public final class MetadataWorld {
         return new DirectoryId(new UUID(7, id));
     }
 
-    public CommandReply fence(int... ids) {
+    public MetadataCommandReply fence(int... ids) {
         List<BrokerRef> refs = new ArrayList<>();
         for (int id : ids) {
             refs.add(ref(id));
@@ -100,7 +100,7 @@ public final class MetadataWorld {
     /** Makes a topic with as many replicas as there are live brokers, but for those given. */
     public PartitionId topic(String name, int partitions, int replicas, Map<String, String> configs) {
         TopicId id = new TopicId(42, ++topicsMade);
-        CommandReply reply = submit(new MetadataCommand.CreateTopic(
+        MetadataCommandReply reply = submit(new MetadataCommand.CreateTopic(
                 id, name, partitions, replicas, new TreeMap<>(configs), TopicDefaults.STANDARD, 0, false, false));
         if (!reply.isOk()) {
             throw new AssertionError(reply.toString());
@@ -123,9 +123,9 @@ public final class MetadataWorld {
     }
 
     /** Submits one proposal and tells its own reply. */
-    public CommandReply propose(IsrProposal proposal) {
-        CommandReply reply = submit(new MetadataCommand.AlterIsr(List.of(proposal)));
-        return ((CommandReply.Parts) reply.result()).replies().get(0);
+    public MetadataCommandReply propose(IsrProposal proposal) {
+        MetadataCommandReply reply = submit(new MetadataCommand.AlterIsr(List.of(proposal)));
+        return ((MetadataCommandReply.Parts) reply.result()).replies().get(0);
     }
 
     public Optional<TopicImage> topic(String name) {

@@ -6,12 +6,11 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Operation;
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.RecordCodec;
-import io.lograft.metadata.codec.ReplyCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataRecordCodec;
+import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.ElectionKind;
@@ -21,6 +20,7 @@ import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
@@ -76,11 +76,13 @@ final class RandomCommandsTest {
         // A reassignment rarely reaches its end, and each new metadata version changes what a seed draws.
         for (int step = 0; step < (finished == 0 ? 4 * STEPS : STEPS); step++) {
             MetadataCommand command = command(random, world.image());
-            assertThat(CommandCodec.fromBytes(CommandCodec.toBytes(command))).isEqualTo(command);
+            assertThat(MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)))
+                    .isEqualTo(command);
             ClusterImage before = world.image();
-            CommandReply reply = world.submit(command);
+            MetadataCommandReply reply = world.submit(command);
             finished += finishedCount(before, world.image());
-            assertThat(ReplyCodec.fromBytes(ReplyCodec.toBytes(reply))).isEqualTo(reply);
+            assertThat(MetadataReplyCodec.fromBytes(MetadataReplyCodec.toBytes(reply)))
+                    .isEqualTo(reply);
             count(outcomes, reply);
             unclean += uncleanCount(world.image());
         }
@@ -114,8 +116,8 @@ final class RandomCommandsTest {
             world.submit(step % 5 == 0 ? judge(random, world.image()) : command(random, world.image()));
             for (TopicImage topic : world.image().topics()) {
                 assertThat(topic.partitions())
-                        .allMatch(partition -> new SickReplicas(world.image(), partition)
-                                .settle(topic)
+                        .allMatch(partition -> new SickReplicaPolicy(world.image(), partition)
+                                .apply(topic)
                                 .equals(partition));
             }
         }
@@ -144,7 +146,7 @@ final class RandomCommandsTest {
         for (List<MetadataRecord> records : world.history()) {
             List<MetadataRecord> decoded = new ArrayList<>();
             for (MetadataRecord record : records) {
-                decoded.add(RecordCodec.fromBytes(RecordCodec.toBytes(record)));
+                decoded.add(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(record)));
             }
             assertThat(decoded).isEqualTo(records);
             replayed = replayed.apply(replayed.index() + 1, decoded);
@@ -155,9 +157,9 @@ final class RandomCommandsTest {
         assertThat(ClusterImage.empty().apply(world.image().index(), state)).isEqualTo(world.image());
     }
 
-    private static void count(Map<ErrorCode, Integer> outcomes, CommandReply reply) {
+    private static void count(Map<ErrorCode, Integer> outcomes, MetadataCommandReply reply) {
         outcomes.merge(reply.error(), 1, Integer::sum);
-        if (reply.result() instanceof CommandReply.Parts parts) {
+        if (reply.result() instanceof MetadataCommandReply.Parts parts) {
             parts.replies().forEach(part -> count(outcomes, part));
         }
     }

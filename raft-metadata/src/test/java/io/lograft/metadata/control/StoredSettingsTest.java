@@ -2,9 +2,9 @@ package io.lograft.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
@@ -63,7 +63,7 @@ final class StoredSettingsTest {
     @Test
     void topicsKeepTheirKeys() {
         assertThat(SettingTable.ofTopics().keySet())
-                .filteredOn(key -> TopicRules.checkKeys(new TreeSet<>(List.of(key)), RELEASED)
+                .filteredOn(key -> TopicNameAndConfigValidator.checkKeys(new TreeSet<>(List.of(key)), RELEASED)
                         .isEmpty())
                 .hasSize(20)
                 .contains(
@@ -123,8 +123,8 @@ final class StoredSettingsTest {
     }
 
     private static String refusal(String key, String value, int version) {
-        return TopicRules.checkConfigs(new TreeMap<>(Map.of(key, value)), version)
-                .map(CommandReply::message)
+        return TopicNameAndConfigValidator.checkConfigs(new TreeMap<>(Map.of(key, value)), version)
+                .map(MetadataCommandReply::message)
                 .orElse("");
     }
 }

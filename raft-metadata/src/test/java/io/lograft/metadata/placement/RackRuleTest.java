@@ -25,7 +25,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Holds the planners of this package to the rule for racks, on clusters drawn from seeds. The check does not use {@link Racks}. */
+/**
+ * Holds the planners of this package to the rule for racks, on clusters drawn from seeds. The check does not use
+ * {@link RackPlacementPolicy}.
+ */
 class RackRuleTest {
     private static final int SEEDS = 200;
 
@@ -85,7 +88,7 @@ class RackRuleTest {
             SortedMap<TopicPartition, List<Integer>> current,
             SortedMap<Integer, String> racks,
             Integer replication) {
-        SortedMap<TopicPartition, List<Integer>> spread = ReplicaSpread.of(current, racks, replication);
+        SortedMap<TopicPartition, List<Integer>> spread = EvenReplicaPlanner.of(current, racks, replication);
         spread.values().forEach(replicas -> checkRule(seed, racks, replicas, replicas));
         Map<Integer, Long> counts = counts(spread.values());
         racks.forEach((one, rack) -> racks.forEach((other, otherRack) -> {
@@ -95,7 +98,7 @@ class RackRuleTest {
                         .isLessThan(2);
             }
         }));
-        ReplicaSpread.of(spread, racks, null)
+        EvenReplicaPlanner.of(spread, racks, null)
                 .forEach((name, again) -> assertThat(again).as("seed %d", seed).hasSameElementsAs(spread.get(name)));
     }
 

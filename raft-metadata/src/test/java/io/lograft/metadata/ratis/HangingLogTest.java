@@ -31,7 +31,7 @@ final class HangingLogTest {
     void aLeaderThatCannotWriteItsFirstEntryMakesWayForAnother() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, new QuorumConfig.Limits(20_000, 4 << 20, 256))) {
             CodeInjectionForTesting.put(WRITER_STARTS, (voter, remote, arguments) -> {
-                disks.get(QuorumGroup.brokerOf((RaftPeerId) voter).value()).join();
+                disks.get(RaftGroupMapper.brokerOf((RaftPeerId) voter).value()).join();
                 return true;
             });
             try {

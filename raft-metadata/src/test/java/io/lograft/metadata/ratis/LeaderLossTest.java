@@ -73,13 +73,14 @@ final class LeaderLossTest {
                     .filter(id -> id != leaderId)
                     .map(voters::voter)
                     .toList();
-            RaftCandidacy candidacy = new RaftCandidacy(followers.getFirst().raft(), peerId(leader), term);
+            RaftElectionClient candidacy =
+                    new RaftElectionClient(followers.getFirst().raft(), peerId(leader), term);
 
             for (int round = 0; round < 3; round++) {
                 followers.parallelStream().forEach(follower -> leader.raft().reconnect(peerId(follower)));
 
                 assertThat(candidacy
-                                .askForPreVote(peerId(followers.getLast()))
+                                .sendPreVote(peerId(followers.getLast()))
                                 .getServerReply()
                                 .getSuccess())
                         .isFalse();
@@ -100,7 +101,7 @@ final class LeaderLossTest {
     }
 
     private static RaftPeerId peerId(MetadataQuorum voter) {
-        return QuorumGroup.peerId(voter.self());
+        return RaftGroupMapper.peerId(voter.self());
     }
 
     private static void commit(MetadataQuorum leader) throws Exception {

@@ -3,15 +3,15 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.metadata.codec.CommandCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataImageRestorer;
 import io.lograft.metadata.control.MetadataWorld;
-import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -66,8 +66,8 @@ class MetadataBackupTest {
     @Test
     void aLaterRestoreOfAnOlderBackupUsesNoNumberAgain() {
         long wallMs = 1_800_000_000_000L;
-        ClusterImage first = Restoration.of(Restoration.of(world.image(), wallMs - 60_000), wallMs);
-        ClusterImage second = Restoration.of(world.image(), wallMs + 60_000);
+        ClusterImage first = MetadataImageRestorer.of(MetadataImageRestorer.of(world.image(), wallMs - 60_000), wallMs);
+        ClusterImage second = MetadataImageRestorer.of(world.image(), wallMs + 60_000);
 
         assertThat(first.offlineCount()).isEqualTo(2);
         assertThat(second.index()).isGreaterThan(first.index());
@@ -84,7 +84,7 @@ class MetadataBackupTest {
         if (isSealed) {
             world.submit(new MetadataCommand.DeleteTopic("single", Optional.empty()));
         }
-        ClusterImage image = Restoration.of(world.image(), 1_800_000_000_000L);
+        ClusterImage image = MetadataImageRestorer.of(world.image(), 1_800_000_000_000L);
         BrokerId former =
                 image.hostedPartition(single).orElseThrow().replicaIds().getFirst();
         BrokerImage present = image.broker(new BrokerId(former.value() % 3 + 1)).orElseThrow();
@@ -93,7 +93,7 @@ class MetadataBackupTest {
                 present.directories().usable().getFirst(),
                 List.of(new LostReplica(single, LostReplica.Cause.DISK, 2, 90))));
 
-        image = after(image, CommandCodec.fromBytes(CommandCodec.toBytes(found)));
+        image = after(image, MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(found)));
         image = after(image, new MetadataCommand.UnfenceBroker(present.ref(), List.of()));
         image = after(
                 image,
@@ -120,8 +120,8 @@ class MetadataBackupTest {
 
     @Test
     void restoredMetadataAwaitAResumeUntilEachPartitionHasHadALeader() {
-        assertThat(Restoration.awaitsResume(world.image())).isFalse();
-        ClusterImage image = Restoration.of(world.image(), 1_800_000_000_000L);
+        assertThat(MetadataImageRestorer.awaitsResume(world.image())).isFalse();
+        ClusterImage image = MetadataImageRestorer.of(world.image(), 1_800_000_000_000L);
         BrokerId broker = new BrokerId(1);
         List<PartitionId> both = List.of(partition, new PartitionId(partition.topic(), 1));
         MetadataCommand letIn = new MetadataCommand.UnfenceBroker(
@@ -130,7 +130,7 @@ class MetadataBackupTest {
                         .map(id -> new LostReplica(id, LostReplica.Cause.DISK, 0, 9))
                         .toList());
         image = after(image, letIn);
-        assertThat(Restoration.awaitsResume(image)).isTrue();
+        assertThat(MetadataImageRestorer.awaitsResume(image)).isTrue();
 
         image = after(image, new MetadataCommand.ElectLeaders(both, ElectionKind.UNCLEAN));
         assertThat(image.offlineCount()).isZero();
@@ -139,13 +139,14 @@ class MetadataBackupTest {
                 new MetadataCommand.FenceBrokers(
                         List.of(image.broker(broker).orElseThrow().ref())));
         assertThat(image.offlineCount()).isEqualTo(2);
-        assertThat(Restoration.awaitsResume(image))
+        assertThat(MetadataImageRestorer.awaitsResume(image))
                 .as("offline for another reason")
                 .isFalse();
     }
 
     private static ClusterImage after(ClusterImage image, MetadataCommand command) {
         long index = image.index() + 1;
-        return image.apply(index, MetadataControl.decide(image, index, command).records());
+        return image.apply(
+                index, MetadataCommandDispatcher.decide(image, index, command).records());
     }
 }

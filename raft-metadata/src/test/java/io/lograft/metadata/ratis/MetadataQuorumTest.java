@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -40,20 +40,20 @@ final class MetadataQuorumTest {
                 new BrokerId(id), new UUID(7, id), "", new BrokerAddress("host" + id, 7400, ""), List.of(), false);
     }
 
-    private static CommandReply submit(MetadataQuorum quorum, MetadataCommand command) throws Exception {
+    private static MetadataCommandReply submit(MetadataQuorum quorum, MetadataCommand command) throws Exception {
         return quorum.submit(command).get(60, TimeUnit.SECONDS);
     }
 
     private static long producerIds(MetadataQuorum quorum, BrokerRef broker) throws Exception {
-        CommandReply reply = submit(quorum, new MetadataCommand.AllocateProducerIds(broker, 10));
+        MetadataCommandReply reply = submit(quorum, new MetadataCommand.AllocateProducerIds(broker, 10));
         assertThat(reply.isOk()).as("%s", reply).isTrue();
-        return ((CommandReply.ProducerIdBlock) reply.result()).first();
+        return ((MetadataCommandReply.ProducerIdBlock) reply.result()).first();
     }
 
     private static BrokerRef registered(MetadataQuorum quorum, int id) throws Exception {
-        CommandReply reply = submit(quorum, register(id));
+        MetadataCommandReply reply = submit(quorum, register(id));
         assertThat(reply.isOk()).as("%s", reply).isTrue();
-        return new BrokerRef(new BrokerId(id), ((CommandReply.Registered) reply.result()).brokerEpoch());
+        return new BrokerRef(new BrokerId(id), ((MetadataCommandReply.Registered) reply.result()).brokerEpoch());
     }
 
     @Test
@@ -126,9 +126,9 @@ final class MetadataQuorumTest {
             voters.startAll();
             MetadataQuorum quorum = voters.controller();
             ClusterImage before = quorum.image();
-            CommandReply reply = submit(quorum, new MetadataCommand.FormCluster("another", 1));
+            MetadataCommandReply reply = submit(quorum, new MetadataCommand.FormCluster("another", 1));
             assertThat(reply.error()).isEqualTo(ErrorCode.CLUSTER_ID_MISMATCH);
-            CommandReply unknown =
+            MetadataCommandReply unknown =
                     submit(quorum, new MetadataCommand.AllocateProducerIds(new BrokerRef(new BrokerId(9), 1), 10));
             assertThat(unknown.error()).isEqualTo(ErrorCode.UNKNOWN_BROKER);
             assertThat(quorum.image()).isEqualTo(before);
@@ -175,7 +175,7 @@ final class MetadataQuorumTest {
             voters.startAll();
             int first = voters.awaitController();
             BrokerRef broker = registered(voters.voter(first), 1);
-            assertThat(voters.voter(first).handOver(30_000).get(60, TimeUnit.SECONDS))
+            assertThat(voters.voter(first).transferLeadership(30_000).get(60, TimeUnit.SECONDS))
                     .isTrue();
             TestVoters.await(
                     "the old leader's notice", () -> !voters.voter(first).isController());
@@ -213,11 +213,11 @@ final class MetadataQuorumTest {
     }
 
     private static void allocateMany(MetadataQuorum quorum, BrokerRef broker, int count) throws Exception {
-        List<CompletableFuture<CommandReply>> replies = new ArrayList<>();
+        List<CompletableFuture<MetadataCommandReply>> replies = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             replies.add(quorum.submit(new MetadataCommand.AllocateProducerIds(broker, 1)));
             if (replies.size() == 100) {
-                for (CompletableFuture<CommandReply> reply : replies) {
+                for (CompletableFuture<MetadataCommandReply> reply : replies) {
                     assertThat(reply.get(60, TimeUnit.SECONDS).error()).isEqualTo(ErrorCode.NONE);
                 }
                 replies.clear();
@@ -243,12 +243,12 @@ final class MetadataQuorumTest {
         try (TestVoters voters = new TestVoters(dir, 1, ONE, LIMITS)) {
             voters.startAll();
             MetadataQuorum quorum = voters.controller();
-            List<CompletableFuture<CommandReply>> replies = new ArrayList<>();
+            List<CompletableFuture<MetadataCommandReply>> replies = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {
                 replies.add(quorum.submit(new MetadataCommand.NoOp()));
             }
             List<ErrorCode> errors = new ArrayList<>();
-            for (CompletableFuture<CommandReply> reply : replies) {
+            for (CompletableFuture<MetadataCommandReply> reply : replies) {
                 errors.add(reply.get(60, TimeUnit.SECONDS).error());
             }
             assertThat(errors).contains(ErrorCode.BUSY, ErrorCode.NONE);
@@ -265,7 +265,7 @@ final class MetadataQuorumTest {
             MetadataQuorum quorum = voters.controller();
             long term = quorum.status().term();
             String tooLong = "x".repeat(MetadataQuorum.COMMAND_BYTES_MAX);
-            CommandReply refused = submit(quorum, new MetadataCommand.FormCluster(tooLong, 1));
+            MetadataCommandReply refused = submit(quorum, new MetadataCommand.FormCluster(tooLong, 1));
             assertThat(refused.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
             assertThat(refused.message())
                     .contains("may take " + MetadataQuorum.COMMAND_BYTES_MAX + " bytes", "FormCluster takes 52");
@@ -304,7 +304,7 @@ final class MetadataQuorumTest {
             voters.startAll();
             voters.awaitController();
             voters.stop(1);
-            CheckpointStorage.deleteTree(voters.dir(1).resolve("raft"));
+            RaftSnapshotStorage.deleteTree(voters.dir(1).resolve("raft"));
             QuorumDirectory lost = QuorumDirectory.open(voters.dir(1), new BrokerId(1));
             assertThat(lost.loss().orElseThrow()).contains("lost its Raft log");
             QuorumDirectory renewed = lost.renew();

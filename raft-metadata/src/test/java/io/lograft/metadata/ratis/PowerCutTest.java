@@ -3,8 +3,8 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
@@ -70,7 +70,7 @@ final class PowerCutTest {
 
     private static List<Long> indexes(Path file) throws IOException {
         List<Long> indexes = new ArrayList<>();
-        MetadataReader.readRaftLog(file.toString(), entry -> indexes.add(entry.index()));
+        MetadataFileReader.readRaftLog(file.toString(), entry -> indexes.add(entry.index()));
         return indexes;
     }
 
@@ -79,7 +79,7 @@ final class PowerCutTest {
         Path file = openFile();
         overwrite(file, PAGE, 3 * PAGE, 0);
         assertThatThrownBy(() -> indexes(file)).isInstanceOf(IOException.class);
-        RaftLogFiles.cutTornEntry(dir.resolve("raft"));
+        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
         assertThat(indexes(file)).containsExactly(7L, 8L);
     }
 
@@ -90,7 +90,7 @@ final class PowerCutTest {
         overwrite(file, 8 + 2 * 1_520, PAGE - 8 - 2 * 1_520, 0);
         overwrite(file, PAGE + 200, 2 * PAGE, 0);
         assertThatThrownBy(() -> indexes(file)).isInstanceOf(IOException.class);
-        RaftLogFiles.cutTornEntry(dir.resolve("raft"));
+        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
         assertThat(indexes(file)).containsExactly(7L, 8L);
     }
 
@@ -100,9 +100,9 @@ final class PowerCutTest {
         byte[] before = Files.readAllBytes(file);
         before[2_000] ^= 1;
         Files.write(file, before);
-        RaftLogFiles.cutTornEntry(dir.resolve("raft"));
+        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
         assertThat(Files.readAllBytes(file)).isEqualTo(before);
-        assertThat(RaftLogFiles.damage(dir, dir.resolve("raft"), new BrokerId(2))
+        assertThat(RaftLogRecovery.damage(dir, dir.resolve("raft"), new BrokerId(2))
                         .orElseThrow())
                 .hasMessageContaining("is damaged in the middle of " + file)
                 .hasMessageContaining("lograft metadata replace-voter 2");
@@ -112,9 +112,9 @@ final class PowerCutTest {
     void wholeFileStaysAsItIs() throws Exception {
         Path file = openFile();
         byte[] before = Files.readAllBytes(file);
-        RaftLogFiles.cutTornEntry(dir.resolve("raft"));
+        RaftLogRecovery.cutTornEntry(dir.resolve("raft"));
         assertThat(Files.readAllBytes(file)).isEqualTo(before);
-        assertThat(RaftLogFiles.damage(dir, dir.resolve("raft"), new BrokerId(2)))
+        assertThat(RaftLogRecovery.damage(dir, dir.resolve("raft"), new BrokerId(2)))
                 .isEmpty();
     }
 
@@ -145,16 +145,18 @@ final class PowerCutTest {
 
     private static void write(MetadataQuorum quorum, int count) throws Exception {
         for (int i = 0; i < count; i++) {
-            CommandReply reply = quorum.submit(new MetadataCommand.NoOp()).get(60, TimeUnit.SECONDS);
+            MetadataCommandReply reply =
+                    quorum.submit(new MetadataCommand.NoOp()).get(60, TimeUnit.SECONDS);
             assertThat(reply.isOk()).as("%s", reply).isTrue();
         }
     }
 
     private List<Path> logFiles(int voter) throws IOException {
         try (Stream<Path> files = Files.walk(dir.resolve("voter-" + voter + "/raft"))) {
-            return files.filter(file -> MetadataReader.isRaftLog(file.toString()))
+            return files.filter(file -> MetadataFileReader.isRaftLog(file.toString()))
                     .sorted((one, other) -> Long.compare(
-                            MetadataReader.firstIndex(one.toString()), MetadataReader.firstIndex(other.toString())))
+                            MetadataFileReader.firstIndex(one.toString()),
+                            MetadataFileReader.firstIndex(other.toString())))
                     .toList();
         }
     }
@@ -239,7 +241,7 @@ final class PowerCutTest {
 
             voters.stop(1);
             deleteCheckpoints();
-            CheckpointStorage.deleteTree(dir.resolve("voter-1/store"));
+            RaftSnapshotStorage.deleteTree(dir.resolve("voter-1/store"));
             assertThatThrownBy(() -> voters.start(1))
                     .hasMessageContaining("store ends at index -1, and the Raft log begins at ")
                     .hasMessageContaining("lograft metadata replace-voter 1");
@@ -248,13 +250,13 @@ final class PowerCutTest {
 
     private void deleteCheckpoints() throws IOException {
         for (Path checkpoint : checkpoints(1)) {
-            CheckpointStorage.deleteTree(checkpoint);
+            RaftSnapshotStorage.deleteTree(checkpoint);
         }
     }
 
     private long oldestIndex(int voter) {
         try {
-            return MetadataReader.firstIndex(logFiles(voter).getFirst().toString());
+            return MetadataFileReader.firstIndex(logFiles(voter).getFirst().toString());
         } catch (IOException | UncheckedIOException fileWentAway) {
             return -1;
         }

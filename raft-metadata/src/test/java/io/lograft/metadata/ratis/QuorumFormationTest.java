@@ -82,10 +82,10 @@ final class QuorumFormationTest {
 
     @Test
     void groupAndClusterIdDependOnTheDirectoriesAndNotOnTheOrder() {
-        assertThat(QuorumGroup.uuidOf(List.of(ONE, TWO, THREE)))
-                .isEqualTo(QuorumGroup.uuidOf(List.of(THREE, ONE, TWO)));
-        assertThat(QuorumGroup.clusterIdOf(QuorumGroup.uuidOf(List.of(ONE, TWO, THREE))))
-                .isNotEqualTo(QuorumGroup.clusterIdOf(QuorumGroup.uuidOf(List.of(voter(1, "9"), TWO, THREE))));
+        assertThat(RaftGroupMapper.uuidOf(List.of(ONE, TWO, THREE)))
+                .isEqualTo(RaftGroupMapper.uuidOf(List.of(THREE, ONE, TWO)));
+        assertThat(RaftGroupMapper.clusterIdOf(RaftGroupMapper.uuidOf(List.of(ONE, TWO, THREE))))
+                .isNotEqualTo(RaftGroupMapper.clusterIdOf(RaftGroupMapper.uuidOf(List.of(voter(1, "9"), TWO, THREE))));
     }
 
     @Test
@@ -157,9 +157,10 @@ final class QuorumFormationTest {
         Voter moved = new Voter(VoterAddress.parse("1@elsewhere:9001"), ONE.directoryId());
         assertThat(moved.isSameMember(ONE)).isTrue();
         assertThat(voter(1, "9").isSameMember(ONE)).isFalse();
-        assertThat(QuorumGroup.voterOf(QuorumGroup.peer(THREE)).isSameMember(THREE))
+        assertThat(RaftGroupMapper.voterOf(RaftGroupMapper.peer(THREE)).isSameMember(THREE))
                 .isTrue();
-        assertThat(QuorumGroup.voterOf(QuorumGroup.peer(THREE)).address()).isEqualTo(THREE.address());
+        assertThat(RaftGroupMapper.voterOf(RaftGroupMapper.peer(THREE)).address())
+                .isEqualTo(THREE.address());
     }
 
     /** A formation is one line of a file, and names the Raft group: a part of it that breaks either must not get so far. */

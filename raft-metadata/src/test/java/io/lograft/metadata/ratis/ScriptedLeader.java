@@ -49,11 +49,11 @@ final class ScriptedLeader implements AutoCloseable, StreamObserver<AppendEntrie
         List<Voter> formation = follower.formation();
         requests.onNext(AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(
-                                QuorumGroup.peerId(formation.get(leader - 1)).toByteString())
-                        .setReplyId(QuorumGroup.peerId(recipient).toByteString())
+                        .setRequestorId(RaftGroupMapper.peerId(formation.get(leader - 1))
+                                .toByteString())
+                        .setReplyId(RaftGroupMapper.peerId(recipient).toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(RaftGroupId.valueOf(QuorumGroup.uuidOf(formation))
+                                .setId(RaftGroupId.valueOf(RaftGroupMapper.uuidOf(formation))
                                         .toByteString()))
                         .setCallId(calls++))
                 .setLeaderTerm(term)
@@ -70,7 +70,7 @@ final class ScriptedLeader implements AutoCloseable, StreamObserver<AppendEntrie
                 .setIndex(index)
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder()
                         .addAllPeers(follower.formation().stream()
-                                .map(QuorumGroup::peer)
+                                .map(RaftGroupMapper::peer)
                                 .map(RaftPeer::getRaftPeerProto)
                                 .toList()))
                 .build();

@@ -2,7 +2,7 @@ package io.lograft.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -33,7 +33,7 @@ final class TestVoters implements AutoCloseable {
     final Map<Integer, Recorder> recorders = new TreeMap<>();
 
     /** What a voter's listeners heard. */
-    static final class Recorder implements CommittedListener, LeadershipListener {
+    static final class Recorder implements MetadataCommitListener, RaftLeadershipListener {
         final ConcurrentLinkedQueue<String> leadership = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<Throwable> fatal = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<String> outOfOrder = new ConcurrentLinkedQueue<>();
@@ -146,7 +146,7 @@ final class TestVoters implements AutoCloseable {
     }
 
     /** Adds a broker that runs, or takes one out; returns what became of it. */
-    CommandReply change(int id, boolean isAdded) throws Exception {
+    MetadataCommandReply change(int id, boolean isAdded) throws Exception {
         MetadataQuorum quorum = controller();
         VoterSet present = quorum.voters();
         List<Voter> wanted = new ArrayList<>(present.voters());

@@ -3,8 +3,8 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class VoterMembershipTest {
     private Path dir;
 
     private static void write(MetadataQuorum quorum, int id) throws Exception {
-        CommandReply reply = quorum.submit(new MetadataCommand.RegisterBroker(
+        MetadataCommandReply reply = quorum.submit(new MetadataCommand.RegisterBroker(
                         new BrokerId(id),
                         new UUID(7, id),
                         "",
@@ -59,7 +59,7 @@ final class VoterMembershipTest {
             for (int id = 2; id <= 3; id++) {
                 MetadataQuorum joining = voters.start(id);
                 assertThat(joining.isMember()).isFalse();
-                CommandReply added = voters.change(id, true);
+                MetadataCommandReply added = voters.change(id, true);
                 assertThat(added.isOk()).as("%s", added).isTrue();
                 TestVoters.await("the newcomer knows", joining::isMember);
                 voters.awaitAgreement(first.image().index());
@@ -88,7 +88,8 @@ final class VoterMembershipTest {
             VoterSet present = quorum.voters();
             List<Voter> wanted = new ArrayList<>(present.voters());
             wanted.add(new Voter(voters.config(2).self(), absent.directoryId()));
-            CommandReply reply = quorum.setVoters(present, wanted, 60_000).get(60, TimeUnit.SECONDS);
+            MetadataCommandReply reply =
+                    quorum.setVoters(present, wanted, 60_000).get(60, TimeUnit.SECONDS);
             assertThat(reply.error()).as("%s", reply).isEqualTo(ErrorCode.VOTER_NOT_CAUGHT_UP);
             assertThat(ids(quorum.voters())).containsExactly(1);
             write(quorum, 1);
@@ -103,7 +104,7 @@ final class VoterMembershipTest {
             int leaving = leader == 3 ? 2 : 3;
             voters.awaitAgreement(voters.voter(leader).image().index());
             voters.stop(leaving);
-            CommandReply removed = voters.change(leaving, false);
+            MetadataCommandReply removed = voters.change(leaving, false);
             assertThat(removed.isOk()).as("%s", removed).isTrue();
             MetadataQuorum quorum = voters.controller();
             assertThat(ids(quorum.voters())).doesNotContain(leaving).hasSize(2);
@@ -121,7 +122,7 @@ final class VoterMembershipTest {
                     .renew();
             renewed.form(quorum.formation());
             MetadataQuorum fresh = voters.start(leaving);
-            CommandReply added = voters.change(leaving, true);
+            MetadataCommandReply added = voters.change(leaving, true);
             assertThat(added.isOk()).as("%s", added).isTrue();
             TestVoters.await("the newcomer knows", fresh::isMember);
             voters.awaitAgreement(quorum.image().index());
@@ -140,7 +141,8 @@ final class VoterMembershipTest {
                 write(quorum, 1 + round);
                 voters.awaitAgreement(quorum.image().index());
                 long startNs = System.nanoTime();
-                assertThat(quorum.handOver(60_000).get(60, TimeUnit.SECONDS)).isTrue();
+                assertThat(quorum.transferLeadership(60_000).get(60, TimeUnit.SECONDS))
+                        .isTrue();
                 int next = voters.awaitControllerOtherThan(old);
                 gapsMs.add((System.nanoTime() - startNs) / 1_000_000);
                 assertThat(next).isNotEqualTo(old);
@@ -155,7 +157,8 @@ final class VoterMembershipTest {
         try (TestVoters voters = new TestVoters(dir, 1, QuorumTimings.single(), LIMITS)) {
             voters.startAll();
             MetadataQuorum quorum = voters.controller();
-            assertThat(quorum.handOver(60_000).get(60, TimeUnit.SECONDS)).isFalse();
+            assertThat(quorum.transferLeadership(60_000).get(60, TimeUnit.SECONDS))
+                    .isFalse();
             write(quorum, 1);
         }
     }
@@ -173,8 +176,9 @@ final class VoterMembershipTest {
             // It has all of the log, as nothing was written since; that it is silent is what tells.
             TestVoters.await(
                     "the silence is noticed",
-                    () -> !quorum.status().of(new BrokerId(down)).orElseThrow().answers());
-            assertThat(quorum.handOver(60_000).get(60, TimeUnit.SECONDS)).isTrue();
+                    () -> !quorum.status().of(new BrokerId(down)).orElseThrow().isResponsive());
+            assertThat(quorum.transferLeadership(60_000).get(60, TimeUnit.SECONDS))
+                    .isTrue();
             assertThat(voters.awaitControllerOtherThan(leader)).isEqualTo(left);
         }
     }
@@ -199,7 +203,7 @@ final class VoterMembershipTest {
             }
 
             QuorumDirectory.open(voters.dir(3), new BrokerId(3))
-                    .expect(voters.controller().voters().voters());
+                    .storeMemberAddresses(voters.controller().voters().voters());
             MetadataQuorum newcomer = voters.start(3);
             assertThat(voters.change(3, true).isOk()).isTrue();
             voters.controller().transferTo(newcomer.self(), 30_000).join();

@@ -17,13 +17,13 @@ import org.apache.iceberg.types.Types;
  */
 public final class ColumnMapping {
     private final List<ColumnChange> changes = new ArrayList<>();
-    private final CellBudget cells = new CellBudget();
+    private final TableRowCellLimiter cells = new TableRowCellLimiter();
     private final UnaryOperator<Object> toRow;
 
     /** Counts the new fields. It also gives them ids, which the table replaces. */
     private int addedCount;
 
-    public ColumnMapping(Schema table, ValueShape.Struct shape) {
+    public ColumnMapping(Schema table, TableValueType.Struct shape) {
         toRow = struct(ColumnChange.TOP, table.asStruct(), shape, RecordColumns::isReserved);
     }
 
@@ -37,7 +37,10 @@ public final class ColumnMapping {
         return addedCount;
     }
 
-    /** A row in which all other columns are null. The table's structs may be wider than the value's, so this can exceed the {@link CellBudget}. */
+    /**
+     * A row in which all other columns are null. The table's structs may be wider than the value's, so this can exceed
+     * the {@link TableRowCellLimiter}.
+     */
     public GenericRecord rowOf(Object[] values) {
         if (!changes.isEmpty()) {
             throw new IllegalStateException("the table still needs " + changes);
@@ -49,16 +52,17 @@ public final class ColumnMapping {
     private record Slot(int index, int position, UnaryOperator<Object> conversion) {}
 
     private UnaryOperator<Object> struct(
-            int id, Types.StructType type, ValueShape.Struct shape, Predicate<String> isReserved) {
-        ColumnChoice choice = new ColumnChoice(type.fields(), isReserved);
+            int id, Types.StructType type, TableValueType.Struct shape, Predicate<String> isReserved) {
+        TableColumnNameResolver choice = new TableColumnNameResolver(type.fields(), isReserved);
         List<Slot> slots = new ArrayList<>();
         for (int index = 0; index < shape.fields().size(); index++) {
-            ValueShape.Field field = shape.fields().get(index);
+            TableValueType.Field field = shape.fields().get(index);
             String name = choice.nameOf(field);
             Types.NestedField column = type.field(name);
             if (column == null) {
                 addedCount++;
-                changes.add(new ColumnChange.Add(id, name, newType(field.shape()), ColumnChoice.docFor(field)));
+                changes.add(
+                        new ColumnChange.Add(id, name, newType(field.shape()), TableColumnNameResolver.docFor(field)));
             } else {
                 slots.add(new Slot(index, type.fields().indexOf(column), conversion(column, field.shape())));
             }
@@ -75,20 +79,20 @@ public final class ColumnMapping {
         };
     }
 
-    private UnaryOperator<Object> conversion(Types.NestedField column, ValueShape shape) {
+    private UnaryOperator<Object> conversion(Types.NestedField column, TableValueType shape) {
         Type type = column.type();
         return switch (shape) {
-            case ValueShape.Scalar scalar -> {
-                if (!ScalarWidths.includes(type.asPrimitiveType(), scalar.type())) {
+            case TableValueType.Scalar scalar -> {
+                if (!IcebergTypePromotion.includes(type.asPrimitiveType(), scalar.type())) {
                     changes.add(new ColumnChange.Widen(column.fieldId(), scalar.type()));
                 }
-                yield ScalarWidths.conversion(type, scalar.type());
+                yield IcebergTypePromotion.conversion(type, scalar.type());
             }
-            case ValueShape.AsJson json -> UnaryOperator.identity();
-            case ValueShape.Struct struct -> struct(column.fieldId(), type.asStructType(), struct, name -> false);
-            case ValueShape.ListOf list ->
+            case TableValueType.AsJson json -> UnaryOperator.identity();
+            case TableValueType.Struct struct -> struct(column.fieldId(), type.asStructType(), struct, name -> false);
+            case TableValueType.ListOf list ->
                 ofList(conversion(type.asListType().fields().getFirst(), list.element()));
-            case ValueShape.MapOf map ->
+            case TableValueType.MapOf map ->
                 ofMap(conversion(type.asMapType().fields().getLast(), map.value()));
         };
     }
@@ -113,21 +117,24 @@ public final class ColumnMapping {
         return value == null ? null : conversion.apply(value);
     }
 
-    private Type newType(ValueShape shape) {
+    private Type newType(TableValueType shape) {
         return switch (shape) {
-            case ValueShape.Scalar scalar -> scalar.type();
-            case ValueShape.AsJson json -> ValueShape.STRING.type();
-            case ValueShape.ListOf list -> Types.ListType.ofOptional(++addedCount, newType(list.element()));
-            case ValueShape.MapOf map -> {
+            case TableValueType.Scalar scalar -> scalar.type();
+            case TableValueType.AsJson json -> TableValueType.STRING.type();
+            case TableValueType.ListOf list -> Types.ListType.ofOptional(++addedCount, newType(list.element()));
+            case TableValueType.MapOf map -> {
                 int keyId = ++addedCount;
                 yield Types.MapType.ofOptional(keyId, ++addedCount, map.key().type(), newType(map.value()));
             }
-            case ValueShape.Struct struct -> {
-                ColumnChoice choice = new ColumnChoice(List.of(), name -> false);
+            case TableValueType.Struct struct -> {
+                TableColumnNameResolver choice = new TableColumnNameResolver(List.of(), name -> false);
                 List<Types.NestedField> fields = new ArrayList<>();
-                for (ValueShape.Field field : struct.fields()) {
+                for (TableValueType.Field field : struct.fields()) {
                     fields.add(Types.NestedField.optional(
-                            ++addedCount, choice.nameOf(field), newType(field.shape()), ColumnChoice.docFor(field)));
+                            ++addedCount,
+                            choice.nameOf(field),
+                            newType(field.shape()),
+                            TableColumnNameResolver.docFor(field)));
                 }
                 yield Types.StructType.of(fields);
             }

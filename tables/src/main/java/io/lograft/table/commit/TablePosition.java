@@ -22,7 +22,10 @@ import java.util.TreeMap;
  *     restore may bring such a topic back. They are stored as {@code "former":{"…":{"0":[150,3]}}}
  */
 public record TablePosition(
-        TopicOrigin origin, Map<Integer, ReadMark> marks, long errorRows, Map<String, Map<Integer, ReadMark>> former) {
+        TableSourceTopicId origin,
+        Map<Integer, TableSourceOffset> marks,
+        long errorRows,
+        Map<String, Map<Integer, TableSourceOffset>> former) {
     private static final int VERSION = 1;
     private static final int FORMER_MAX = 20;
 
@@ -32,13 +35,13 @@ public record TablePosition(
     }
 
     /** Creates the position of a table that has had only one source topic. */
-    public TablePosition(TopicOrigin origin, Map<Integer, ReadMark> marks, long errorRows) {
+    public TablePosition(TableSourceTopicId origin, Map<Integer, TableSourceOffset> marks, long errorRows) {
         this(origin, marks, errorRows, Map.of());
     }
 
     /** The position after a round, which may have adopted another topic. */
-    TablePosition movedTo(TopicOrigin next, Map<Integer, ReadMark> nextMarks) {
-        LinkedHashMap<String, Map<Integer, ReadMark>> left = new LinkedHashMap<>(former);
+    TablePosition movedTo(TableSourceTopicId next, Map<Integer, TableSourceOffset> nextMarks) {
+        LinkedHashMap<String, Map<Integer, TableSourceOffset>> left = new LinkedHashMap<>(former);
         // A mirror's copy in another cluster continues the offsets, and may hand later ones back to the former topic.
         if (next.clusterId().equals(origin.clusterId())) {
             left.put(origin.topicId(), marks);
@@ -51,13 +54,13 @@ public record TablePosition(
     }
 
     /** How far the table has the records of a topic. Empty if it was never written from that one. */
-    Optional<Map<Integer, ReadMark>> marksIn(TopicOrigin topic) {
+    Optional<Map<Integer, TableSourceOffset>> marksIn(TableSourceTopicId topic) {
         return topic.topicId().equals(origin.topicId())
                 ? Optional.of(marks)
                 : Optional.ofNullable(former.get(topic.topicId()));
     }
 
-    public static TablePosition ofNewTable(TopicOrigin origin) {
+    public static TablePosition ofNewTable(TableSourceTopicId origin) {
         return new TablePosition(origin, Map.of(), 0);
     }
 
@@ -80,7 +83,7 @@ public record TablePosition(
         return json.toString();
     }
 
-    private static JsonObject encoded(Map<Integer, ReadMark> marks) {
+    private static JsonObject encoded(Map<Integer, TableSourceOffset> marks) {
         JsonObject offsets = new JsonObject();
         new TreeMap<>(marks).forEach((partition, mark) -> {
             JsonArray pair = new JsonArray();
@@ -97,27 +100,27 @@ public record TablePosition(
         if (json.get("version").getAsInt() != VERSION) {
             throw new IllegalArgumentException("a later version of Lograft has written it");
         }
-        Map<String, Map<Integer, ReadMark>> former = new LinkedHashMap<>();
+        Map<String, Map<Integer, TableSourceOffset>> former = new LinkedHashMap<>();
         if (json.has("former")) {
             json.getAsJsonObject("former")
                     .asMap()
                     .forEach((id, last) -> former.put(id, decodeMarks(last.getAsJsonObject())));
         }
         return new TablePosition(
-                new TopicOrigin(
+                new TableSourceTopicId(
                         json.get("cluster").getAsString(), json.get("topic").getAsString()),
                 decodeMarks(json.getAsJsonObject("offsets")),
                 json.get("errorRows").getAsLong(),
                 former);
     }
 
-    private static Map<Integer, ReadMark> decodeMarks(JsonObject offsets) {
-        Map<Integer, ReadMark> marks = new HashMap<>();
+    private static Map<Integer, TableSourceOffset> decodeMarks(JsonObject offsets) {
+        Map<Integer, TableSourceOffset> marks = new HashMap<>();
         offsets.asMap().forEach((partition, value) -> {
             JsonArray pair = value.getAsJsonArray();
             marks.put(
                     Integer.valueOf(partition),
-                    new ReadMark(pair.get(0).getAsLong(), pair.get(1).getAsInt()));
+                    new TableSourceOffset(pair.get(0).getAsLong(), pair.get(1).getAsInt()));
         });
         return marks;
     }

@@ -4,10 +4,10 @@ import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
-import io.lograft.broker.schema.format.SharedImports;
+import io.lograft.broker.schema.format.SchemaImportCache;
 import io.lograft.broker.schema.format.avro.AvroSchema;
-import io.lograft.table.column.CellBudget;
-import io.lograft.table.column.ValueShape;
+import io.lograft.table.column.TableRowCellLimiter;
+import io.lograft.table.column.TableValueType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,15 +30,15 @@ final class AvroReader implements PayloadReader {
     private static final int LENGTH_BYTES_MAX = 5;
 
     private final AvroSchema schema;
-    private final StructBudget budget = new StructBudget();
-    private final CellBudget cells = new CellBudget();
+    private final IcebergStructLimiter budget = new IcebergStructLimiter();
+    private final TableRowCellLimiter cells = new TableRowCellLimiter();
 
     /** The types that become JSON text, each parsed at its first use. */
     private final IdentityHashMap<Schema, AvroSchema> printers = new IdentityHashMap<>();
 
     private final boolean isBareBytes;
-    private final AvroPart root;
-    private final ValueShape.Struct columns;
+    private final AvroFieldDecoder root;
+    private final TableValueType.Struct columns;
     private BinaryDecoder decoder;
     private byte[] payload;
 
@@ -49,11 +49,11 @@ final class AvroReader implements PayloadReader {
                 .parse(schema.textIn("resolved"));
         isBareBytes = type.getType() == Schema.Type.BYTES;
         root = compile(type);
-        columns = ValueShape.asColumns(root.shape());
+        columns = TableValueType.asColumns(root.shape());
     }
 
     @Override
-    public TypedValue read(SchemaEnvelope envelope) throws IOException {
+    public DecodedTableRow read(SchemaEnvelope envelope) throws IOException {
         cells.beginRecord();
         // Avro's decoder believes the lengths and counts in a payload, so the registry's check comes first.
         schema.check(envelope);
@@ -66,28 +66,28 @@ final class AvroReader implements PayloadReader {
                 .put(envelope.payload().slice())
                 .array();
         decoder = DecoderFactory.get().binaryDecoder(payload, decoder);
-        return TypedValue.of(columns, root.reading().from(decoder));
+        return DecodedTableRow.of(columns, root.reading().from(decoder));
     }
 
-    private AvroPart compile(Schema type) {
+    private AvroFieldDecoder compile(Schema type) {
         return switch (type.getType()) {
             case RECORD -> budget.compile(type, type.getFields().size(), () -> record(type), () -> json(type));
             case UNION -> union(type);
             case ARRAY -> budget.compile(type, 1, () -> array(compile(type.getElementType())), () -> json(type));
             case MAP -> budget.compile(type, 1, () -> map(compile(type.getValueType())), () -> json(type));
-            case NULL -> new AvroPart(ValueShape.STRING, in -> null);
+            case NULL -> new AvroFieldDecoder(TableValueType.STRING, in -> null);
             default -> AvroScalars.of(type);
         };
     }
 
-    private AvroPart record(Schema type) {
-        List<ValueShape.Field> fields = new ArrayList<>();
-        List<AvroPart> parts = new ArrayList<>();
+    private AvroFieldDecoder record(Schema type) {
+        List<TableValueType.Field> fields = new ArrayList<>();
+        List<AvroFieldDecoder> parts = new ArrayList<>();
         for (Schema.Field field : type.getFields()) {
             parts.add(compile(field.schema()));
-            fields.add(new ValueShape.Field(field.name(), parts.getLast().shape()));
+            fields.add(new TableValueType.Field(field.name(), parts.getLast().shape()));
         }
-        return new AvroPart(new ValueShape.Struct(fields), in -> {
+        return new AvroFieldDecoder(new TableValueType.Struct(fields), in -> {
             cells.take(parts.size());
             Object[] values = new Object[parts.size()];
             for (int index = 0; index < values.length; index++) {
@@ -101,7 +101,7 @@ final class AvroReader implements PayloadReader {
         });
     }
 
-    private AvroPart union(Schema type) {
+    private AvroFieldDecoder union(Schema type) {
         List<Schema> all = type.getTypes();
         List<Schema> branches = all.stream()
                 .filter(branch -> branch.getType() != Schema.Type.NULL)
@@ -109,27 +109,27 @@ final class AvroReader implements PayloadReader {
         if (branches.size() != 1) {
             return budget.compile(type, branches.size(), () -> choice(all, branches), () -> json(type));
         }
-        AvroPart only = compile(branches.getFirst());
+        AvroFieldDecoder only = compile(branches.getFirst());
         int onlyIndex = all.indexOf(branches.getFirst());
-        return new AvroPart(
+        return new AvroFieldDecoder(
                 only.shape(), in -> in.readIndex() == onlyIndex ? only.reading().from(in) : null);
     }
 
-    private AvroPart choice(List<Schema> all, List<Schema> branches) {
-        List<ValueShape.Field> fields = new ArrayList<>();
-        List<AvroPart> parts = new ArrayList<>();
+    private AvroFieldDecoder choice(List<Schema> all, List<Schema> branches) {
+        List<TableValueType.Field> fields = new ArrayList<>();
+        List<AvroFieldDecoder> parts = new ArrayList<>();
         for (Schema branch : branches) {
             boolean isAmbiguous = branches.stream()
                             .filter(other -> other.getName().equals(branch.getName()))
                             .count()
                     > 1;
             parts.add(compile(branch));
-            fields.add(new ValueShape.Field(
+            fields.add(new TableValueType.Field(
                     isAmbiguous ? branch.getFullName().replace('.', '_') : branch.getName(),
                     parts.getLast().shape()));
         }
         int[] slots = all.stream().mapToInt(branches::indexOf).toArray();
-        return new AvroPart(new ValueShape.Struct(fields), in -> {
+        return new AvroFieldDecoder(new TableValueType.Struct(fields), in -> {
             int slot = slots[in.readIndex()];
             if (slot < 0) {
                 return null;
@@ -141,8 +141,8 @@ final class AvroReader implements PayloadReader {
         });
     }
 
-    private AvroPart array(AvroPart element) {
-        return new AvroPart(new ValueShape.ListOf(element.shape()), in -> {
+    private AvroFieldDecoder array(AvroFieldDecoder element) {
+        return new AvroFieldDecoder(new TableValueType.ListOf(element.shape()), in -> {
             List<Object> elements = new ArrayList<>();
             for (long left = in.readArrayStart(); left > 0; left = left > 1 ? left - 1 : in.arrayNext()) {
                 cells.take(1);
@@ -152,8 +152,8 @@ final class AvroReader implements PayloadReader {
         });
     }
 
-    private AvroPart map(AvroPart value) {
-        return new AvroPart(new ValueShape.MapOf(ValueShape.STRING, value.shape()), in -> {
+    private AvroFieldDecoder map(AvroFieldDecoder value) {
+        return new AvroFieldDecoder(new TableValueType.MapOf(TableValueType.STRING, value.shape()), in -> {
             Map<String, Object> entries = new LinkedHashMap<>();
             for (long left = in.readMapStart(); left > 0; left = left > 1 ? left - 1 : in.mapNext()) {
                 cells.take(1);
@@ -164,8 +164,8 @@ final class AvroReader implements PayloadReader {
     }
 
     /** The text is that of {@code consume --decode}. */
-    private AvroPart json(Schema type) {
-        return new AvroPart(ValueShape.JSON, in -> {
+    private AvroFieldDecoder json(Schema type) {
+        return new AvroFieldDecoder(TableValueType.JSON, in -> {
             int from = payload.length - in.inputStream().available();
             GenericDatumReader.skip(type, in);
             int to = payload.length - in.inputStream().available();
@@ -178,7 +178,8 @@ final class AvroReader implements PayloadReader {
         AvroSchema printer = printers.get(type);
         if (printer == null) {
             try {
-                printer = AvroSchema.parse(type.toString(), List.of(), ParsedSchema.Origin.STORED, SharedImports.NONE);
+                printer = AvroSchema.parse(
+                        type.toString(), List.of(), ParsedSchema.Origin.STORED, SchemaImportCache.NONE);
             } catch (InvalidSchemaException invalid) {
                 throw new DecodeException("the type " + type.getName() + " cannot be used: " + invalid.getMessage());
             }

@@ -1,7 +1,7 @@
 package io.lograft.table.decode;
 
 import io.lograft.broker.schema.format.DecodeException;
-import io.lograft.table.column.ValueShape;
+import io.lograft.table.column.TableValueType;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -29,17 +29,17 @@ final class AvroScalars {
 
     private AvroScalars() {}
 
-    static AvroPart of(Schema type) {
+    static AvroFieldDecoder of(Schema type) {
         String logical =
                 type.getLogicalType() == null ? "" : type.getLogicalType().getName();
         return switch (type.getType()) {
-            case BOOLEAN -> new AvroPart(ValueShape.BOOLEAN, BinaryDecoder::readBoolean);
-            case FLOAT -> new AvroPart(ValueShape.FLOAT, BinaryDecoder::readFloat);
-            case DOUBLE -> new AvroPart(ValueShape.DOUBLE, BinaryDecoder::readDouble);
-            case STRING -> new AvroPart(ValueShape.STRING, BinaryDecoder::readString);
+            case BOOLEAN -> new AvroFieldDecoder(TableValueType.BOOLEAN, BinaryDecoder::readBoolean);
+            case FLOAT -> new AvroFieldDecoder(TableValueType.FLOAT, BinaryDecoder::readFloat);
+            case DOUBLE -> new AvroFieldDecoder(TableValueType.DOUBLE, BinaryDecoder::readDouble);
+            case STRING -> new AvroFieldDecoder(TableValueType.STRING, BinaryDecoder::readString);
             case ENUM -> {
                 List<String> symbols = type.getEnumSymbols();
-                yield new AvroPart(ValueShape.STRING, in -> symbols.get(in.readEnum()));
+                yield new AvroFieldDecoder(TableValueType.STRING, in -> symbols.get(in.readEnum()));
             }
             case INT -> ofInt(logical);
             case LONG -> ofLong(logical);
@@ -48,26 +48,29 @@ final class AvroScalars {
         };
     }
 
-    private static AvroPart ofInt(String logical) {
+    private static AvroFieldDecoder ofInt(String logical) {
         return switch (logical) {
             case "date" ->
-                new AvroPart(new ValueShape.Scalar(Types.DateType.get()), in -> LocalDate.ofEpochDay(in.readInt()));
-            case "time-millis" -> new AvroPart(ValueShape.STRING, in -> timeOfDay(in.readInt(), 1_000_000));
-            default -> new AvroPart(ValueShape.INT, BinaryDecoder::readInt);
+                new AvroFieldDecoder(
+                        new TableValueType.Scalar(Types.DateType.get()), in -> LocalDate.ofEpochDay(in.readInt()));
+            case "time-millis" -> new AvroFieldDecoder(TableValueType.STRING, in -> timeOfDay(in.readInt(), 1_000_000));
+            default -> new AvroFieldDecoder(TableValueType.INT, BinaryDecoder::readInt);
         };
     }
 
-    private static AvroPart ofLong(String logical) {
+    private static AvroFieldDecoder ofLong(String logical) {
         long microsEach = logical.endsWith("millis") ? 1_000 : 1;
         return switch (logical) {
-            case "time-micros" -> new AvroPart(ValueShape.STRING, in -> timeOfDay(in.readLong(), 1_000));
+            case "time-micros" -> new AvroFieldDecoder(TableValueType.STRING, in -> timeOfDay(in.readLong(), 1_000));
             case "timestamp-millis", "timestamp-micros" ->
-                new AvroPart(ValueShape.INSTANT, in -> ColumnTimes.instant(in.readLong(), microsEach));
+                new AvroFieldDecoder(
+                        TableValueType.INSTANT, in -> IcebergTimestamps.instant(in.readLong(), microsEach));
             case "local-timestamp-millis", "local-timestamp-micros" ->
-                new AvroPart(
-                        new ValueShape.Scalar(Types.TimestampType.withoutZone()),
-                        in -> ColumnTimes.instant(in.readLong(), microsEach).toLocalDateTime());
-            default -> new AvroPart(ValueShape.LONG, BinaryDecoder::readLong);
+                new AvroFieldDecoder(
+                        new TableValueType.Scalar(Types.TimestampType.withoutZone()),
+                        in -> IcebergTimestamps.instant(in.readLong(), microsEach)
+                                .toLocalDateTime());
+            default -> new AvroFieldDecoder(TableValueType.LONG, BinaryDecoder::readLong);
         };
     }
 
@@ -75,7 +78,7 @@ final class AvroScalars {
         return DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(Math.multiplyExact(count, nanosEach)));
     }
 
-    private static AvroPart ofBytes(Schema type, String logical) {
+    private static AvroFieldDecoder ofBytes(Schema type, String logical) {
         OptionalInt scale = decimalScale(type);
         if (scale.isPresent()) {
             // Kafka Connect declares 64 digits, or none, if it does not know them.
@@ -84,15 +87,15 @@ final class AvroScalars {
                     ? Math.min(declared, DIGITS_MAX)
                     : DIGITS_MAX;
             Types.DecimalType decimal = Types.DecimalType.of(digits, scale.getAsInt());
-            return new AvroPart(new ValueShape.Scalar(decimal), in -> decimal(bytes(type, in), decimal));
+            return new AvroFieldDecoder(new TableValueType.Scalar(decimal), in -> decimal(bytes(type, in), decimal));
         }
         if (logical.equals("uuid") && type.getType() == Schema.Type.FIXED && type.getFixedSize() == UUID_BYTES) {
-            return new AvroPart(ValueShape.STRING, in -> {
+            return new AvroFieldDecoder(TableValueType.STRING, in -> {
                 ByteBuffer halves = ByteBuffer.wrap(bytes(type, in));
                 return new UUID(halves.getLong(), halves.getLong()).toString();
             });
         }
-        return new AvroPart(ValueShape.BINARY, in -> ByteBuffer.wrap(bytes(type, in)));
+        return new AvroFieldDecoder(TableValueType.BINARY, in -> ByteBuffer.wrap(bytes(type, in)));
     }
 
     /** Empty for other types, and for a scale that no column has. */

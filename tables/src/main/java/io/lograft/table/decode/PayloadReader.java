@@ -13,13 +13,13 @@ interface PayloadReader {
     int JSON_CHARS_MAX = 32 << 20;
 
     /** Throws if the payload does not fit the schema, or a value does not fit its column. */
-    TypedValue read(SchemaEnvelope envelope) throws IOException;
+    DecodedTableRow read(SchemaEnvelope envelope) throws IOException;
 
     static PayloadReader of(ParsedSchema schema) {
         return switch (schema.format()) {
             case AVRO -> new AvroReader((AvroSchema) schema);
             case PROTOBUF -> new ProtobufReader((ProtobufSchema) schema);
-            case JSON -> new JsonSchemaReader((JsonSchema) schema);
+            case JSON -> new JsonPayloadReader((JsonSchema) schema);
         };
     }
 }

@@ -1,7 +1,8 @@
 /**
  * Decodes record values into typed fields for Iceberg tables, using the schemas of a registry.
  *
- * <p>{@link io.lograft.table.decode.ValueDecoding} is the entry class. It compiles each schema once, into a type and a
- * reader. The registry's own packages parse the schemas, and limit the cost of a payload. Owned by: a table's thread.
+ * <p>{@link io.lograft.table.decode.TableValueDecoder} is the entry class. It compiles each schema once, into a type
+ * and a reader. The registry's own packages parse the schemas, and limit the cost of a payload. Owned by: a table's
+ * thread.
  */
 package io.lograft.table.decode;

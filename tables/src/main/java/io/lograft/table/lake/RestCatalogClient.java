@@ -1,8 +1,8 @@
 package io.lograft.table.lake;
 
-import io.lograft.cli.table.TableDestination;
+import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.table.column.RecordColumns;
-import io.lograft.table.commit.TopicOrigin;
+import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.apache.iceberg.rest.RESTSessionCatalog;
 import org.apache.iceberg.rest.RESTUtil;
 
 /** Loads or creates a table in an Iceberg REST catalog. It ignores the catalog's settings for file access. */
-public final class RestCatalogClient implements LakeCatalog {
+public final class RestCatalogClient implements IcebergTableCatalog {
     /** By default Iceberg's client waits without a limit, retries for half a minute, and reports each commit. */
     private static final Map<String, String> DEFAULTS = Map.of(
             "rest.client.connection-timeout-ms", "10000",
@@ -26,16 +26,17 @@ public final class RestCatalogClient implements LakeCatalog {
             "rest-metrics-reporting-enabled", "false");
 
     private final SessionContext session = SessionContext.createEmpty();
-    private final LakeFiles files;
-    private final TableDestination destination;
+    private final IcebergFileIo files;
+    private final IcebergTableDestination destination;
     private final TableIdentifier name;
     private final Map<String, String> properties = new HashMap<>(DEFAULTS);
 
     /** Null until the catalog has answered. */
     private RESTSessionCatalog catalog;
 
-    public RestCatalogClient(LakeStore store, TableDestination destination, String topic, Map<String, String> config) {
-        this.files = new LakeFiles(store);
+    public RestCatalogClient(
+            TableFileStore store, IcebergTableDestination destination, String topic, Map<String, String> config) {
+        this.files = new IcebergFileIo(store);
         this.destination = destination;
         this.name = TableIdentifier.of(Namespace.of(destination.namespace().split("\\.", -1)), topic);
         properties.putAll(config);
@@ -43,12 +44,12 @@ public final class RestCatalogClient implements LakeCatalog {
     }
 
     @Override
-    public LakeTable load(TopicOrigin origin) throws IOException {
+    public IcebergTable load(TableSourceTopicId origin) throws IOException {
         connect();
         try {
-            return new LakeTable(catalog.loadTable(session, name), files);
+            return new IcebergTable(catalog.loadTable(session, name), files);
         } catch (NoSuchTableException | NoSuchNamespaceException missing) {
-            return new LakeTable(create(origin), files);
+            return new IcebergTable(create(origin), files);
         }
     }
 
@@ -72,7 +73,7 @@ public final class RestCatalogClient implements LakeCatalog {
         }
     }
 
-    private Table create(TopicOrigin origin) {
+    private Table create(TableSourceTopicId origin) {
         if (!catalog.namespaceExists(session, name.namespace())) {
             catalog.createNamespace(session, name.namespace(), new HashMap<>());
         }
@@ -80,7 +81,7 @@ public final class RestCatalogClient implements LakeCatalog {
                 .withPartitionSpec(RecordColumns.BY_DAY)
                 .withLocation(
                         destination.url().map(url -> url + "/" + name.name()).orElse(null))
-                .withProperties(LakeTable.firstProperties(origin))
+                .withProperties(IcebergTable.firstProperties(origin))
                 .withProperty("write.metadata.delete-after-commit.enabled", "true")
                 .create();
     }

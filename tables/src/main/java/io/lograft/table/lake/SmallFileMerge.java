@@ -38,11 +38,11 @@ final class SmallFileMerge {
 
     private static final int CANDIDATES_MAX = 20_000;
 
-    private final LakeTable lake;
+    private final IcebergTable lake;
     private final Table table;
     private final InstantSource clock;
 
-    SmallFileMerge(LakeTable lake, InstantSource clock) {
+    SmallFileMerge(IcebergTable lake, InstantSource clock) {
         this.lake = lake;
         this.table = lake.iceberg();
         this.clock = clock;
@@ -66,7 +66,7 @@ final class SmallFileMerge {
         if (rowsOf(written) != rowsOf(replaced)) {
             throw new IllegalStateException("a merge has made " + rowsOf(written) + " rows of " + rowsOf(replaced));
         }
-        if (!replaced.isEmpty() && written.stream().noneMatch(file -> LakeTable.isTooOld(file, clock.instant()))) {
+        if (!replaced.isEmpty() && written.stream().noneMatch(file -> IcebergTable.isTooOld(file, clock.instant()))) {
             try {
                 commit(snapshot, replaced, written);
             } catch (ValidationException | CommitFailedException overtaken) {
@@ -82,10 +82,10 @@ final class SmallFileMerge {
         try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
             for (FileScanTask task : tasks) {
                 DataFile file = task.file();
-                if (file.fileSizeInBytes() < MergePolicy.SMALL_BYTES
+                if (file.fileSizeInBytes() < SmallFileMergePolicy.SMALL_BYTES
                         && file.specId() == spec
                         && task.deletes().isEmpty()
-                        && DataFileName.of(file.location()).isPresent()
+                        && IcebergDataFileName.of(file.location()).isPresent()
                         && count++ < CANDIDATES_MAX) {
                     byDay.computeIfAbsent(dayOf(file), first -> new ArrayList<>())
                             .add(file);
@@ -95,15 +95,15 @@ final class SmallFileMerge {
         Integer today =
                 (int) LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toEpochDay();
         List<List<DataFile>> groups = new ArrayList<>();
-        byDay.forEach((day, files) ->
-                groups.addAll(MergePolicy.groups(files, DataFile::fileSizeInBytes, !Objects.equals(day, today))));
+        byDay.forEach((day, files) -> groups.addAll(
+                SmallFileMergePolicy.groups(files, DataFile::fileSizeInBytes, !Objects.equals(day, today))));
         groups.sort(Comparator.comparingInt(group -> -group.size()));
         return groups;
     }
 
     private List<DataFile> rewrite(List<DataFile> group) throws IOException {
         Schema schema = table.schema();
-        DayWriter writer = lake.writerOf(dayOf(group.getFirst()), clock.instant());
+        DailyParquetWriter writer = lake.writerOf(dayOf(group.getFirst()), clock.instant());
         // The names begin with the time. Rows in that order keep the ranges of row groups narrow.
         for (String url : group.stream().map(DataFile::location).sorted().toList()) {
             try (CloseableIterable<Record> rows = Parquet.read(table.io().newInputFile(url))
@@ -121,13 +121,14 @@ final class SmallFileMerge {
     /** The snapshot gets the position too, so that a rollback to it finds one after its parents have expired. */
     private void commit(long snapshot, List<DataFile> replaced, List<DataFile> written) throws IOException {
         TablePosition position = lake.position();
-        lake.files().keepRequested();
+        lake.files().cancelDeletions();
         Transaction change = table.newTransaction();
         RewriteFiles rewrite = change.newRewrite().validateFromSnapshot(snapshot);
         replaced.forEach(rewrite::deleteFile);
         written.forEach(rewrite::addFile);
-        rewrite.set(LakeTable.POSITION, position.encoded())
-                .validateWith(ancestors -> LakeTable.positionOf(change.table()).equals(position))
+        rewrite.set(IcebergTable.POSITION, position.encoded())
+                .validateWith(
+                        ancestors -> IcebergTable.positionOf(change.table()).equals(position))
                 .commit();
         change.commitTransaction();
         lake.files().deleteRequested();

@@ -15,7 +15,7 @@ import java.util.Set;
  * refuses and loses commits, and is rolled back. Partitions are added, lose their tails, and use those offsets again.
  */
 final class SimTable {
-    private static final TopicOrigin ORIGIN = new TopicOrigin("cluster", "topic");
+    private static final TableSourceTopicId ORIGIN = new TableSourceTopicId("cluster", "topic");
     private static final int STEPS = 600;
 
     /** What the shell around the core could get wrong. */
@@ -137,8 +137,8 @@ final class SimTable {
     }
 
     private final class Worker {
-        private final CommitCore core = new CommitCore(Optional.empty(), false);
-        private final Map<Integer, ReadMark> cursors = new HashMap<>();
+        private final TableCommitCore core = new TableCommitCore(Optional.empty(), false);
+        private final Map<Integer, TableSourceOffset> cursors = new HashMap<>();
         private final List<Entry> held = new ArrayList<>();
         private TablePosition lastSent;
 
@@ -153,23 +153,25 @@ final class SimTable {
         }
 
         void begin() {
-            Map<Integer, TopicFacts.Log> facts = new HashMap<>();
-            logs.forEach(log -> facts.put(facts.size(), new TopicFacts.Log(0, log.size(), OffsetGaps.NONE, epoch)));
+            Map<Integer, TableSourceTopicState.Log> facts = new HashMap<>();
+            logs.forEach(log ->
+                    facts.put(facts.size(), new TableSourceTopicState.Log(0, log.size(), OffsetGaps.NONE, epoch)));
             TablePosition position = mistake == Mistake.TRUSTS_ITS_OWN_COMMIT && lastSent != null
                     ? lastSent
                     : versions.getLast().position();
             held.clear();
-            cursors.putAll(
-                    ((CommitCore.ReadFrom) core.begin(position, new TopicFacts(ORIGIN, logs.size(), facts))).marks());
+            cursors.putAll(((TableCommitCore.ReadFrom)
+                            core.begin(position, new TableSourceTopicState(ORIGIN, logs.size(), facts)))
+                    .marks());
             if (mistake == Mistake.SEEKS_WITHOUT_THE_EPOCH) {
-                cursors.replaceAll((partition, mark) -> ReadMark.at(mark.offset()));
+                cursors.replaceAll((partition, mark) -> TableSourceOffset.at(mark.offset()));
             }
         }
 
         /** Answers as a broker does. */
         void poll(int partition, int count) {
             List<Entry> log = logs.get(partition);
-            ReadMark mark = cursors.get(partition);
+            TableSourceOffset mark = cursors.get(partition);
             int offset = (int) mark.offset();
             if (mark.hasEpoch() && (offset > log.size() || log.get(offset - 1).epoch() != mark.epoch())) {
                 long endOfEpoch = log.stream()
@@ -185,7 +187,7 @@ final class SimTable {
                 if (entry.isVisible()) {
                     held.add(entry);
                 }
-                cursors.put(partition, new ReadMark(next + 1L, entry.epoch()));
+                cursors.put(partition, new TableSourceOffset(next + 1L, entry.epoch()));
             }
         }
 
@@ -198,7 +200,7 @@ final class SimTable {
         }
 
         boolean hasJustDiverged(int partition) {
-            ReadMark mark = cursors.get(partition);
+            TableSourceOffset mark = cursors.get(partition);
             return mark != null && !mark.hasEpoch() && mark.offset() > 0;
         }
     }

@@ -1,10 +1,10 @@
 package io.lograft.table.lake;
 
 import io.lograft.table.column.RecordColumns;
-import io.lograft.table.commit.ReadMark;
 import io.lograft.table.commit.TableCommit;
 import io.lograft.table.commit.TablePosition;
-import io.lograft.table.commit.TopicOrigin;
+import io.lograft.table.commit.TableSourceOffset;
+import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -26,9 +26,9 @@ import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.parquet.Parquet;
 
 /** A store in memory with one table, and a reader for it. */
-public class TestLake implements LakeStore {
+public class TestLake implements TableFileStore {
     static final String LOCATION = "file:///lake/orders";
-    static final TopicOrigin ORIGIN = new TopicOrigin("cluster", "topic");
+    static final TableSourceTopicId ORIGIN = new TableSourceTopicId("cluster", "topic");
 
     /** Long before the real time, which Iceberg gives its snapshots. */
     public static final Instant NOW = Instant.parse("2020-01-10T12:00:00Z");
@@ -36,30 +36,30 @@ public class TestLake implements LakeStore {
     final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
 
     /** As a worker that has just started. */
-    public LakeTable load() throws IOException {
-        return new PathCatalog(this, LOCATION).load(ORIGIN);
+    public IcebergTable load() throws IOException {
+        return new PathIcebergCatalog(this, LOCATION).load(ORIGIN);
     }
 
     /** Writes and commits a row for each offset from the table's position up to this one. */
-    static boolean appendUpTo(LakeTable table, long end) throws IOException {
+    static boolean appendUpTo(IcebergTable table, long end) throws IOException {
         TablePosition from = table.position();
-        DayWriter writer = table.writerOf(0, NOW);
+        DailyParquetWriter writer = table.writerOf(0, NOW);
         for (long offset = offsetOf(table); offset < end; offset++) {
             writer.write(rowAt(table, offset));
         }
         return table.append(commitOf(from, end), writer.finish(), NOW);
     }
 
-    static Record rowAt(LakeTable table, Object offset) {
+    static Record rowAt(IcebergTable table, Object offset) {
         return GenericRecord.create(table.schema()).copy(RecordColumns.OFFSET, offset);
     }
 
-    static long offsetOf(LakeTable table) {
-        return table.position().marks().getOrDefault(0, ReadMark.at(0)).offset();
+    static long offsetOf(IcebergTable table) {
+        return table.position().marks().getOrDefault(0, TableSourceOffset.at(0)).offset();
     }
 
     public static TableCommit commitOf(TablePosition from, long end) {
-        return new TableCommit(from, new TablePosition(ORIGIN, Map.of(0, new ReadMark(end, 0)), 0), List.of());
+        return new TableCommit(from, new TablePosition(ORIGIN, Map.of(0, new TableSourceOffset(end, 0)), 0), List.of());
     }
 
     List<DataFile> dataFiles() throws IOException {

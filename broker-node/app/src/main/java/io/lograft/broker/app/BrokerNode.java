@@ -4,57 +4,57 @@ import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
 import io.lograft.broker.app.config.ConfigException;
-import io.lograft.broker.app.config.ConfigReading;
 import io.lograft.broker.app.config.HostPort;
-import io.lograft.broker.app.disk.DirectoryLayout;
+import io.lograft.broker.app.config.LoadedBrokerConfig;
+import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.disk.DiskReserve;
 import io.lograft.broker.app.disk.LocalDisk;
-import io.lograft.broker.app.listeners.BudgetMeters;
-import io.lograft.broker.app.listeners.Endpoints;
+import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
 import io.lograft.broker.app.listeners.KafkaEndpoints;
+import io.lograft.broker.app.listeners.ResourceLimitMetrics;
 import io.lograft.broker.app.listeners.RestEndpoint;
-import io.lograft.broker.app.listeners.VoterPorts;
+import io.lograft.broker.app.listeners.VoterPortChecker;
+import io.lograft.broker.app.member.BrokerIsolationMonitor;
 import io.lograft.broker.app.member.BrokerReadiness;
-import io.lograft.broker.app.member.ClusterMember;
-import io.lograft.broker.app.member.ClusterMemberSettings;
-import io.lograft.broker.app.member.CutOffWatch;
-import io.lograft.broker.app.member.ImageFacts;
-import io.lograft.broker.app.member.RememberedVoters;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.app.member.KnownVotersFile;
+import io.lograft.broker.app.member.MetadataImageLookup;
+import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.process.OpenFileLimit;
-import io.lograft.broker.app.process.Resources;
+import io.lograft.broker.app.process.ThreadPoolSizing;
 import io.lograft.broker.app.remote.RemoteStorage;
-import io.lograft.broker.app.remote.StorageInspection;
-import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.app.remote.RemoteStorageAdminWiring;
+import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
-import io.lograft.broker.app.services.NodeServices;
+import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.PartitionServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.concurrent.SystemThreads;
-import io.lograft.broker.console.ConsoleAccess;
+import io.lograft.broker.concurrent.PlatformThreadSource;
+import io.lograft.broker.console.ConsoleAccessPolicy;
 import io.lograft.broker.console.ConsoleHandler;
-import io.lograft.broker.controller.BrokerFacts;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
 import io.lograft.broker.controller.LivenessSettings;
+import io.lograft.broker.controller.LocalBrokerInfo;
+import io.lograft.broker.gateway.EmbeddedClientFactory;
+import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
-import io.lograft.broker.gateway.OwnClients;
-import io.lograft.broker.gateway.ReadBudget;
-import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.health.HealthSettings;
-import io.lograft.broker.host.DirectoryAdmin;
-import io.lograft.broker.host.LogStorages;
+import io.lograft.broker.host.LockedLogDirectories;
+import io.lograft.broker.host.LogDirectoryAdmin;
 import io.lograft.broker.metrics.MicrometerMetrics;
-import io.lograft.broker.monitoring.OwnProcess;
-import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.monitoring.BrokerProcessInfo;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.SchemaValidation;
 import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-import io.lograft.broker.transport.BlockedSockets;
+import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
+import io.lograft.broker.transport.BlockedThreadSocketCloser;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
@@ -91,39 +91,39 @@ public final class BrokerNode implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
     private static final long DRAIN_MS_MAX = 10_000;
-    private static final long HAND_OVER_MS_MAX = 3_000;
+    private static final long CONTROLLER_TRANSFER_MS_MAX = 3_000;
     private static final long STOP_MS_MAX = 20_000;
     private static final long HEALTH_MS = 100;
-    private static final long RESERVE_LOOK_MS = 500;
+    private static final long RESERVE_CHECK_MS = 500;
 
     private final BrokerConfig config;
-    private final Resources resources;
+    private final ThreadPoolSizing sizing;
     private final MicrometerMetrics metrics = new MicrometerMetrics();
-    private final NodeSecurity security;
+    private final SecurityWiring security;
     private final GrpcTransport transport;
     private final EventLoop metadataLoop;
     private final EventLoopGroup fetchLoops;
-    private final SystemThreads systemThreads;
-    private final LogStorages storages;
-    private final RememberedVoters rememberedVoters;
+    private final PlatformThreadSource systemThreads;
+    private final LockedLogDirectories storages;
+    private final KnownVotersFile knownVoters;
     private final Executor votersWriter;
-    private final ClusterMember member;
+    private final BrokerReplicationStack member;
     private final BrokerSession session;
     private final List<Compactor> compactors;
     private final RemoteStorage remote;
     private final RemoteStorageServiceApi storageService;
     private final ControllerNode controller;
     private final LogServiceApi logService;
-    private final Endpoints endpoints;
-    private final NodeServices.Parts serviceParts;
+    private final GrpcAndHttpListeners endpoints;
+    private final GrpcServiceFactory.Parts serviceParts;
     private final PartitionServices partitions;
     private final CoordinatorServices coordinators;
     private final KafkaEndpoints kafka;
     private final RestEndpoint rest;
-    private final NodeInsight insight;
-    private final NodeMirrors mirrors;
-    private final NodeRegistry schemas;
-    private final NodeBalance balance;
+    private final MonitoringWiring insight;
+    private final MirrorWiring mirrors;
+    private final SchemaRegistryWiring schemas;
+    private final BalancerWiring balance;
     private final ConsoleHandler console;
 
     /**
@@ -131,7 +131,7 @@ public final class BrokerNode implements AutoCloseable {
      *
      * @param fatal called when an invariant is broken or the storage fails; expected to end the process
      */
-    public static BrokerNode start(ConfigReading reading, Consumer<Throwable> fatal)
+    public static BrokerNode start(LoadedBrokerConfig reading, Consumer<Throwable> fatal)
             throws IOException, ConfigException {
         BrokerNode node = new BrokerNode(reading, fatal);
         try {
@@ -149,16 +149,16 @@ public final class BrokerNode implements AutoCloseable {
             node.security.start(node.metrics);
             node.schemas.start(node.metadataLoop, node.metrics);
             node.rest.open(node.endpoints.localCalls());
-            SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
+            BrokerSettingsPublisher announcer = new BrokerSettingsPublisher(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             node.balance.start(node.metrics);
-            node.controller.judgeHealth(
+            node.controller.startHealthChecks(
                     node.member.vitals()::latest,
                     image -> HealthSettings.of(
                             image, node.config.brokerId(), node.serviceParts.settings()::startedWith));
-            new CutOffWatch(node.member).start();
-            new NodeCopyRates(node.member, node.metrics, node.balance::settings).start();
-            VoterPorts.checkRaftListener(node.config);
+            new BrokerIsolationMonitor(node.member).start();
+            new ReplicationThrottleUpdater(node.member, node.metrics, node.balance::settings).start();
+            VoterPortChecker.checkRaftListener(node.config);
             node.kafka.reserve(
                     node.serviceParts,
                     node.partitions,
@@ -166,138 +166,141 @@ public final class BrokerNode implements AutoCloseable {
                     node.security,
                     node.fetchLoops,
                     node.metrics);
-            VoterPorts.warnOfStaleVoters(node.config, node.grpcPort());
+            VoterPortChecker.warnOfStaleVoters(node.config, node.grpcPort());
             node.controller.start(new ControllerNode.Bootstrap(
                     node.config.metadata().bootstrap(), node.config.metadata().foundsAlone()));
             node.kafka.openWhenUnfenced(node.systemThreads.workers("listeners", 1), fatal);
             node.member.start(announcer.roleKnown());
-            if (node.config.storage().upkeep().cleaner().isEnabled()) {
+            if (node.config.storage().maintenance().cleaner().isEnabled()) {
                 node.compactors.forEach(Compactor::start);
             }
 
             node.kafka.keepAnnounced(node.metadataLoop, node.member.peers());
-            node.kafka.sendClientsAwayWhile(node.member.readiness()::isCutOff, node.metadataLoop);
+            node.kafka.disconnectClientsWhile(node.member.readiness()::isCutOff, node.metadataLoop);
             node.metadataLoop.scheduleEvery(
-                    BlockedSockets.LOOK_MS,
+                    BlockedThreadSocketCloser.TICK_INTERVAL_MS,
                     () -> node.transport
                             .blockedSockets()
-                            .look(node.member.readiness().isBlocked()));
-            node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::tellHealth);
-            node.keepReserves(DirectoryLayout.reserves(node.config));
+                            .tick(node.member.readiness().isBlocked()));
+            node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::publishHealth);
+            node.maintainReserves(BrokerDirectoryLayout.reserves(node.config));
             return node;
         } catch (IOException failed) {
-            node.abandon();
+            node.closeComponents();
             throw failed;
         }
     }
 
     /** The version of this build. */
     public static String version() {
-        return OwnProcess.version();
+        return BrokerProcessInfo.version();
     }
 
-    private BrokerNode(ConfigReading reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
+    private BrokerNode(LoadedBrokerConfig reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
         config = reading.config();
-        resources = Resources.ofThisProcess(config.network().threadsPerPool());
-        security = new NodeSecurity(config, this::image, resources.writeLoops(), fatal);
+        sizing = ThreadPoolSizing.ofThisProcess(config.network().threadsPerPool());
+        security = new SecurityWiring(config, this::image, sizing.writeLoops(), fatal);
         transport = security.transport();
-        BudgetMeters.register(
+        ResourceLimitMetrics.register(
                 metrics,
                 transport.admission(),
                 config.storage().log().producerBudget(),
                 config.groups().budget());
-        DirectoryLayout.separate(config);
-        storages = LogStorages.open(
+        BrokerDirectoryLayout.migrateMetadataDirectory(config);
+        storages = LockedLogDirectories.open(
                 config.brokerId(),
                 LocalDisk.of(
                         config.storage().directories(),
                         OpenFileLimit.openFiles(config.storage().openFilesMax())));
-        systemThreads = new SystemThreads(transport.threads(), fatal);
-        rememberedVoters = new RememberedVoters(
-                DirectoryLayout.quorum(config).dir(), config.metadata().voters());
+        systemThreads = new PlatformThreadSource(transport.threads(), fatal);
+        knownVoters = new KnownVotersFile(
+                BrokerDirectoryLayout.quorum(config).dir(), config.metadata().voters());
         votersWriter = systemThreads.workers("known-voters", 1);
-        member = new ClusterMember(
-                ClusterMemberSettings.of(
-                        config, resources.writeLoops(), storages, this::ownListener, rememberedVoters.all()),
-                new ClusterMember.Environment(
+        member = new BrokerReplicationStack(
+                ReplicationStackSettingsFactory.of(
+                        config, sizing.writeLoops(), storages, this::ownListener, knownVoters.all()),
+                new BrokerReplicationStack.Environment(
                         systemThreads, Clock.SYSTEM, transport, storages, metrics, this::votersKnown, fatal),
-                ClusterMember.Interceptors.NONE);
+                BrokerReplicationStack.Interceptors.NONE);
         session = member.session();
         metadataLoop = member.loop();
-        fetchLoops = systemThreads.loops("fetch", resources.loops(), member.clocks());
+        fetchLoops = systemThreads.loops("fetch", sizing.loops(), member.clocks());
         compactors = compactors(fatal);
         remote = new RemoteStorage(config, member, systemThreads, metrics);
         controller = controllerNode(fatal);
         BrokerReadiness readiness = member.readiness();
         readiness.noteFrom(this::note);
-        readiness.alsoHoldsStops(controller::unusableVote);
-        readiness.alsoAwaits(controller::missing, this::lastObstacle);
+        readiness.addStopBlocker(controller::unusableVote);
+        readiness.dependOnVoter(controller::formationBlockedReason, this::readinessBlockedReason);
         readiness.quorumWaitsFrom(controller::startupWaits);
         session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
-        session.addListener(new StoredExcesses(LOG::warn));
-        NodeGauges gauges = new NodeGauges(metrics, config, session);
+        session.addListener(new SettingLimitWarner(LOG::warn));
+        BrokerGauges gauges = new BrokerGauges(metrics, config, session);
         gauges.ofPartitions(member.registry());
         gauges.ofStorage(member.registry(), storages, member.hosts(), member.clocks());
         member.scrubs().all().forEach(gauges::ofScrub);
         gauges.ofMetadata(controller);
-        OwnClients ownClients = new OwnClients(
+        EmbeddedClientFactory ownClients = new EmbeddedClientFactory(
                 this::ownAddress, security.credentials(), config.operations().rack());
-        ReadBudget readBudget = new ReadBudget(transport.admission().budgets());
+        EmbeddedConsumerMemoryBudget readBudget =
+                new EmbeddedConsumerMemoryBudget(transport.admission().budgets());
         logService = new LogServiceApi(
                 ownClients, config.simpleApi(), transport.admission().budgets(), readBudget, fatal);
-        serviceParts = new NodeServices.Parts(
+        serviceParts = new GrpcServiceFactory.Parts(
                 config,
                 new SettingSources(config.brokerId(), reading.settings()),
                 session,
                 controller,
                 member.registry(),
                 member.followers(),
-                new NodeServices.Clients(new ImageFacts(session::image), member.peers(), coordinating()),
-                new DirectoryAdmin(storages, member.hosts(), member.moves()));
-        NodeServices.Threads threads = new NodeServices.Threads(
+                new GrpcServiceFactory.Clients(
+                        new MetadataImageLookup(session::image), member.peers(), localCoordinators()),
+                new LogDirectoryAdmin(storages, member.hosts(), member.moves()));
+        GrpcServiceFactory.Threads threads = new GrpcServiceFactory.Threads(
                 metadataLoop,
                 fetchLoops,
-                systemThreads.loops("codec", resources.loops(), member.clocks()),
-                systemThreads.loops("queue", resources.loops(), member.clocks()));
+                systemThreads.loops("codec", sizing.loops(), member.clocks()),
+                systemThreads.loops("queue", sizing.loops(), member.clocks()));
 
         partitions = new PartitionServices(serviceParts, threads, remote.reads(), this::schemaValidation);
         coordinators = new CoordinatorServices(serviceParts, partitions, threads.queue(), security::mayRead);
-        schemas = new NodeRegistry(
+        schemas = new SchemaRegistryWiring(
                 serviceParts,
                 partitions.offsets(),
                 security,
-                NodeRegistry.records(ownClients, readBudget, session),
+                SchemaRegistryWiring.records(ownClients, readBudget, session),
                 fatal);
-        NodeRestores restores =
-                new NodeRestores(serviceParts, partitions, coordinators, remote, systemThreads, schemas.store());
-        Backups backups = restores.startBackups(metrics);
-        storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
+        BackupRestoreWiring restores =
+                new BackupRestoreWiring(serviceParts, partitions, coordinators, remote, systemThreads, schemas.store());
+        ClusterBackupRuntime backups = restores.startBackups(metrics);
+        storageService = new RemoteStorageAdminWiring(remote, config.remote(), member, systemThreads)
                 .service(serviceParts.state(), partitions.replicas(), backups, fatal);
-        mirrors = NodeMirrors.of(
+        mirrors = MirrorWiring.of(
                 serviceParts,
                 partitions.reader().source(),
                 coordinators,
                 schemas.store(),
-                security.gatekeeper(),
+                security.authorizer(),
                 fatal);
-        balance = new NodeBalance(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
-        insight = new NodeInsight(serviceParts, partitions, coordinators, security, member.scrubs(), metrics, fatal);
+        balance = new BalancerWiring(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
+        insight =
+                new MonitoringWiring(serviceParts, partitions, coordinators, security, member.scrubs(), metrics, fatal);
         console = new ConsoleHandler(
-                new ConsoleAccess(
+                new ConsoleAccessPolicy(
                         config.operations().hasConsole(),
                         config.network().http().host(),
                         config.network().advertised().host(),
                         config.operations().consoleHosts(),
                         config.operations().takesRemoteChanges()),
-                security.visitors(),
+                security.httpAuthenticator(),
                 ownClients,
                 readBudget,
                 security.unreadResponses(),
                 config.operations().decoders());
-        endpoints = new Endpoints(
+        endpoints = new GrpcAndHttpListeners(
                 config.network(),
                 security,
-                NodeServices.of(
+                GrpcServiceFactory.of(
                         serviceParts,
                         partitions,
                         coordinators,
@@ -325,14 +328,14 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /** Returns why an unfenced broker is not ready yet, or an empty string. */
-    private String lastObstacle() {
-        String ofVoter = controller.obstacle(session.image().index());
-        return ofVoter.isEmpty() ? kafka.obstacle() : ofVoter;
+    private String readinessBlockedReason() {
+        String ofVoter = controller.blockedReason(session.image().index());
+        return ofVoter.isEmpty() ? kafka.blockedReason() : ofVoter;
     }
 
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
         controller.votersAnnounced(voters, stalled);
-        votersWriter.execute(() -> rememberedVoters.remember(voters.addresses()));
+        votersWriter.execute(() -> knownVoters.store(voters.addresses()));
     }
 
     private SchemaValidation schemaValidation() {
@@ -344,19 +347,23 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /** The coordinators of groups and of transactions share their loops. */
-    private TransactionCoordinators.Local coordinating() {
-        EventLoopGroup loops = systemThreads.loops("group", resources.loops(), member.clocks());
-        return new TransactionCoordinators.Local(
-                member.registry(), member.coordinatorPort(), groupCoordinators(loops), loops, member.clocks()::isSound);
+    private TransactionCoordinatorRuntime.Local localCoordinators() {
+        EventLoopGroup loops = systemThreads.loops("group", sizing.loops(), member.clocks());
+        return new TransactionCoordinatorRuntime.Local(
+                member.registry(),
+                member.coordinatorPort(),
+                groupCoordinators(loops),
+                loops,
+                member.clocks()::isTrusted);
     }
 
-    private GroupCoordinators groupCoordinators(EventLoopGroup loops) {
-        GroupCoordinators made = new GroupCoordinators(
+    private GroupCoordinatorRuntime groupCoordinators(EventLoopGroup loops) {
+        GroupCoordinatorRuntime made = new GroupCoordinatorRuntime(
                 loops,
-                member.clocks()::isSound,
+                member.clocks()::isTrusted,
                 session::image,
                 config.groups().settings(),
-                GroupKinds::create,
+                GroupFactory::create,
                 security::mayRead,
                 config.groups().budget());
         member.registry().watch(made);
@@ -365,19 +372,19 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private List<Compactor> compactors(Consumer<Throwable> fatal) {
-        CleanerConfig cleaner = config.storage().upkeep().cleaner();
+        CleanerConfig cleaner = config.storage().maintenance().cleaner();
         Compactor.Settings settings = new Compactor.Settings(
                 cleaner.mapBytesMax(),
                 cleaner.bufferBytes(),
                 cleaner.bytesPerSecondMax(),
                 cleaner.backoff().toMillis());
         return Compactor.forEach(
-                member.hosts().replicasByDirectory(), settings, member.clocks(), new Compactor.Figures(metrics), fatal);
+                member.hosts().replicasByDirectory(), settings, member.clocks(), new Compactor.Stats(metrics), fatal);
     }
 
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {
         return new ControllerNode(
-                security.guarding(DirectoryLayout.quorum(config)),
+                security.withVoterTls(BrokerDirectoryLayout.quorum(config)),
                 ControllerSettings.of(
                         LivenessSettings.of(
                                 config.liveness().sessionTimeout().toMillis(),
@@ -385,7 +392,7 @@ public final class BrokerNode implements AutoCloseable {
                         config.metadata().leaderReturn()),
                 transport,
                 member.peers(),
-                new BrokerFacts() {
+                new LocalBrokerInfo() {
                     @Override
                     public ProbeResponse identity() {
                         return session.identity()
@@ -408,28 +415,28 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /** Checks each disk reserve periodically on its own thread, so that a hung disk blocks nothing else. */
-    private void keepReserves(List<DiskReserve> reserves) {
+    private void maintainReserves(List<DiskReserve> reserves) {
         Map<DiskReserve, Long> lackingBytes = new HashMap<>();
-        reserves.forEach(reserve -> lookLater(reserve, systemThreads.workers("reserve", 1), lackingBytes));
+        reserves.forEach(reserve -> scheduleReserveCheck(reserve, systemThreads.workers("reserve", 1), lackingBytes));
     }
 
-    private void lookLater(DiskReserve reserve, Executor thread, Map<DiskReserve, Long> lackingBytes) {
+    private void scheduleReserveCheck(DiskReserve reserve, Executor thread, Map<DiskReserve, Long> lackingBytes) {
         metadataLoop.schedule(
-                RESERVE_LOOK_MS,
+                RESERVE_CHECK_MS,
                 () -> thread.execute(() -> {
-                    long lacking = look(reserve);
+                    long lacking = checkReserve(reserve);
                     metadataLoop.execute(() -> {
                         lackingBytes.put(reserve, lacking);
                         // The sum ignores which reserves share a disk. At worst, records are refused a little early.
                         member.hosts().withhold(lackingBytes.values().stream().reduce(0L, Long::sum));
-                        lookLater(reserve, thread, lackingBytes);
+                        scheduleReserveCheck(reserve, thread, lackingBytes);
                     });
                 }));
     }
 
-    private static long look(DiskReserve reserve) {
+    private static long checkReserve(DiskReserve reserve) {
         try {
-            return reserve.look();
+            return reserve.adjust();
         } catch (IOException unknown) {
             // A failed disk is detected by the next write to it.
             LOG.debug("cannot check the reserve of a disk: {}", unknown.toString());
@@ -470,12 +477,15 @@ public final class BrokerNode implements AutoCloseable {
         mirrors.runtime().close();
         await("drain", DRAIN_MS_MAX, session.drain());
         // No later step needs the controller, and the next controller finds this broker drained already.
-        await("hand-over of the controller", HAND_OVER_MS_MAX + 1_000, controller.handOver(HAND_OVER_MS_MAX));
+        await(
+                "hand-over of the controller",
+                CONTROLLER_TRANSFER_MS_MAX + 1_000,
+                controller.transferLeadership(CONTROLLER_TRANSFER_MS_MAX));
 
         kafka.stopAccepting();
         compactors.forEach(Compactor::close);
         await("clean stop of the logs", STOP_MS_MAX, member.stopCleanly());
-        abandon();
+        closeComponents();
         LOG.info("broker {} has stopped", config.brokerId());
     }
 
@@ -492,7 +502,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /** Closes all components, without a controlled shutdown. */
-    private void abandon() {
+    private void closeComponents() {
         mirrors.runtime().close();
         logService.close();
         member.moves().close();

@@ -2,17 +2,17 @@ package io.lograft.broker.app;
 
 import io.lograft.broker.kafka.source.KafkaSourceCluster;
 import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
 import io.lograft.broker.mirror.runtime.MirrorSourceConnector;
-import io.lograft.broker.mirror.runtime.SourceSchemas;
 import io.lograft.metadata.command.Mirror;
 import java.util.Optional;
 
 /** Connects mirrors to their sources over Kafka's protocol, with the client settings in this broker's files. */
 final class KafkaSourceConnector implements MirrorSourceConnector {
-    private final MirrorFiles files;
-    private final MirrorRegistries registries;
+    private final MirrorClientConfigReader files;
+    private final MirrorSchemaCopiers registries;
 
-    KafkaSourceConnector(MirrorFiles files, MirrorRegistries registries) {
+    KafkaSourceConnector(MirrorClientConfigReader files, MirrorSchemaCopiers registries) {
         this.files = files;
         this.registries = registries;
     }
@@ -23,7 +23,7 @@ final class KafkaSourceConnector implements MirrorSourceConnector {
     }
 
     @Override
-    public Optional<SourceSchemas> schemas(Mirror.Source source) {
+    public Optional<MirrorSchemaCopier> schemas(Mirror.Source source) {
         return registries.of(source);
     }
 }

@@ -69,19 +69,19 @@ class HealthFactsTest {
     void aLeaderWithoutAKafkaListenerIsUnreachableIfOthersHaveOne() {
         announce(1, "a");
         announce(2, "b");
-        assertThat(UnreachableLeaders.of(cluster.image()))
+        assertThat(UnreachableLeaderFinder.of(cluster.image()))
                 .as("broker 3 leads nothing")
                 .isEmpty();
         cluster.topic("orders", 3);
-        assertThat(UnreachableLeaders.of(cluster.image())).isEqualTo(ids(3));
+        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEqualTo(ids(3));
         announce(3, "c");
-        assertThat(UnreachableLeaders.of(cluster.image())).isEmpty();
+        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEmpty();
     }
 
     @Test
     void aClusterWithoutKafkaListenersHasNoUnreachableLeader() {
         cluster.topic("orders", 3);
-        assertThat(UnreachableLeaders.of(cluster.image())).isEmpty();
+        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEmpty();
     }
 
     @Test
@@ -90,20 +90,20 @@ class HealthFactsTest {
         announce(1, "localhost");
         announce(2, "localhost");
         announce(3, "localhost", "c");
-        assertThat(UnreachableLeaders.of(cluster.image())).isEqualTo(ids(1, 2));
+        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEqualTo(ids(1, 2));
     }
 
     @Test
     void theJournalKnowsSinceWhen() {
         cluster.topic("orders", 3);
         announce(1, "a");
-        Journal journal = new Journal();
-        journal.look(cluster.image(), Optional.of(new BrokerId(1)), 5);
-        journal.lookAtVoters(shortage(ids(1, 2, 3), ids(1)), 7);
-        assertThat(journal.sinceMs())
+        EventLog eventLog = new EventLog();
+        eventLog.tick(cluster.image(), Optional.of(new BrokerId(1)), 5);
+        eventLog.checkVoters(shortage(ids(1, 2, 3), ids(1)), 7);
+        assertThat(eventLog.sinceMs())
                 .containsEntry(Problem.LEADER_UNREACHABLE, 5L)
                 .containsEntry(Problem.VOTER_MISSING, 7L);
-        journal.lookAtVoters(shortage(ids(1), ids(1)), 9);
-        assertThat(journal.sinceMs()).doesNotContainKey(Problem.VOTER_MISSING);
+        eventLog.checkVoters(shortage(ids(1), ids(1)), 9);
+        assertThat(eventLog.sinceMs()).doesNotContainKey(Problem.VOTER_MISSING);
     }
 }

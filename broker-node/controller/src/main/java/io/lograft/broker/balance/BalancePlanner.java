@@ -20,11 +20,11 @@ public final class BalancePlanner {
     private BalancePlanner() {}
 
     /** The moves that an operator's request needs, and the partitions that cannot be moved. */
-    public record Plan(List<PlannedMove> moves, Map<MoveHoldup, List<TopicPartition>> holdups) {
+    public record Plan(List<PlannedMove> moves, Map<MoveBlockedReason, List<TopicPartition>> blocked) {
         /** The partitions that stay for this cause, by name. */
-        public List<TopicPartition> staying(MoveHoldup.Obstacle obstacle) {
-            return holdups.entrySet().stream()
-                    .filter(held -> held.getKey().obstacle() == obstacle)
+        public List<TopicPartition> staying(MoveBlockedReason.Cause cause) {
+            return blocked.entrySet().stream()
+                    .filter(held -> held.getKey().cause() == cause)
                     .flatMap(held -> held.getValue().stream())
                     .distinct()
                     .sorted()
@@ -34,24 +34,27 @@ public final class BalancePlanner {
 
     /** Plans all moves that empty the retiring brokers of this image. */
     public static Plan decommission(ClusterImage image) {
-        Layout layout = round(new Situation(image, OF_A_COMMAND, new BalanceMemory(0), 0), Layout.Pace.ALL_AT_ONCE);
-        return new Plan(layout.moves(), layout.holdups());
+        PlannedClusterLayout layout = round(
+                new PlannerInput(image, OF_A_COMMAND, new BalancerObservations(0), 0),
+                PlannedClusterLayout.MoveLimit.ALL_AT_ONCE);
+        return new Plan(layout.moves(), layout.blocked());
     }
 
     /** Plans a rebalance for a cluster whose controller cannot do that, from what its brokers have told a client. */
     public static List<PlannedMove> rebalance(ClusterImage image, Map<BrokerId, BrokerReport> reports) {
-        BalanceMemory memory = new BalanceMemory(0);
+        BalancerObservations memory = new BalancerObservations(0);
         reports.forEach((broker, report) -> memory.reported(broker, report, 0));
-        return rebalance(new Situation(image, OF_A_COMMAND, memory, 0), 0);
+        return rebalance(new PlannerInput(image, OF_A_COMMAND, memory, 0), 0);
     }
 
     /** All moves that spread replicas over the racks, and even out bytes, traffic, replicas and then leaders. */
-    static List<PlannedMove> rebalance(Situation situation, long throttleBytesPerSecond) {
-        Layout layout = new Layout(situation, Layout.Pace.ALL_AT_ONCE);
+    static List<PlannedMove> rebalance(PlannerInput input, long throttleBytesPerSecond) {
+        PlannedClusterLayout layout = new PlannedClusterLayout(input, PlannedClusterLayout.MoveLimit.ALL_AT_ONCE);
         RackRepair.plan(layout, MoveReason.REBALANCE);
-        Levelling levelling = new Levelling(layout, MoveReason.REBALANCE, layout.takers(), Levelling.Wish.ANY);
-        levelling.levelReplicas();
-        levelling.levelLeaders();
+        BrokerLoadEqualizer equalizer = new BrokerLoadEqualizer(
+                layout, MoveReason.REBALANCE, layout.receivers(), BrokerLoadEqualizer.MoveFilter.ANY);
+        equalizer.levelReplicas();
+        equalizer.levelLeaders();
         layout.partitions().stream()
                 .filter(PlannedPartition::isChanged)
                 .forEach(partition -> partition.throttle(throttleBytesPerSecond));
@@ -59,14 +62,14 @@ public final class BalancePlanner {
     }
 
     /** One round of the controller. The more urgent steps come first, and use up the brokers' room for copies. */
-    static Layout round(Situation situation, Layout.Pace pace) {
-        Layout layout = new Layout(situation, pace);
+    static PlannedClusterLayout round(PlannerInput input, PlannedClusterLayout.MoveLimit moveLimit) {
+        PlannedClusterLayout layout = new PlannedClusterLayout(input, moveLimit);
         ReplicaHealing.plan(layout);
-        if (!situation.settings().mode().heals() || situation.isListening()) {
+        if (!input.settings().mode().heals() || input.isInGracePeriod()) {
             return layout;
         }
-        DiskRelief.plan(layout);
-        if (!Outage.isOn(layout)) {
+        FullDiskMovePlanner.plan(layout);
+        if (!NetworkOutageDetector.isOutage(layout)) {
             RackRepair.plan(layout, MoveReason.RACKS);
             LoadRebalance.plan(layout);
         }

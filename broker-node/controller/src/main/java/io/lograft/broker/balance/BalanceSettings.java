@@ -2,7 +2,7 @@ package io.lograft.broker.balance;
 
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MoveReason;
-import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param diskPercent replicas leave a disk that is fuller
  */
 public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long copyBytesPerSecond) {
-    private static final long LISTEN_MS_MAX = 120_000;
+    private static final long GRACE_PERIOD_MS_MAX = 120_000;
     private static final int CLEAN_STOP_FACTOR = 4;
     private static final int SETTLE_DIVISOR = 3;
     private static final int RELIEF_POINTS = 5;
@@ -48,7 +48,7 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
     public static BalanceSettings of(
             ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
         Function<Setting<?>, Optional<String>> text =
-                setting -> RuntimeSettings.ofBroker(image, broker, setting, configured);
+                setting -> DynamicSettings.ofBroker(image, broker, setting, configured);
         Mode mode = text.apply(BalanceSettingTable.MODE)
                 .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
                 .orElse(image.healsByDefault() ? Mode.HEAL : Mode.ADVISE);
@@ -72,12 +72,12 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
      * operator will probably restart it.
      */
     long downMsMax(BrokerImage broker) {
-        return broker.isStoppedOrderly() ? CLEAN_STOP_FACTOR * deadAfterMs : deadAfterMs;
+        return broker.isCleanlyStopped() ? CLEAN_STOP_FACTOR * deadAfterMs : deadAfterMs;
     }
 
     /** How long a new controller waits for the brokers before it takes any of them for dead. */
-    long listenMs() {
-        return Math.min(LISTEN_MS_MAX, deadAfterMs);
+    long gracePeriodMs() {
+        return Math.min(GRACE_PERIOD_MS_MAX, deadAfterMs);
     }
 
     /** How long a broker must be up before it is filled, or away before the moves to it are redirected. */

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
  *
  * @param notes messages about the whole cluster
  * @param brokers the brokers that are not in their normal state
- * @param holdups the partitions that should move but cannot, by reason
+ * @param blocked the partitions that should move but cannot, by reason
  */
 public record BalanceStatus(
         BalanceSettings settings,
         List<String> notes,
-        List<BrokerOutlook> brokers,
+        List<BrokerHealingStatus> brokers,
         List<Move> moves,
-        Map<MoveHoldup, List<TopicPartition>> holdups) {
+        Map<MoveBlockedReason, List<TopicPartition>> blocked) {
 
     /**
      * A move that is in progress, or that the controller advises.
@@ -75,7 +75,10 @@ public record BalanceStatus(
 
     /** The status of a round. {@code advice} is what the mode heal would make of the same cluster. */
     static BalanceStatus of(
-            Layout layout, Optional<Layout> advice, List<BrokerId> voters, Optional<String> voterTrouble) {
+            PlannedClusterLayout layout,
+            Optional<PlannedClusterLayout> advice,
+            List<BrokerId> voters,
+            Optional<String> voterFailure) {
         BalanceSettings settings = layout.settings();
         Map<PartitionId, Move> moves = new LinkedHashMap<>();
         layout.partitions().stream()
@@ -88,27 +91,27 @@ public record BalanceStatus(
                 .forEach(partition -> moves.putIfAbsent(partition.id(), Move.of(partition, settings, true))));
         List<String> notes = new ArrayList<>(layout.notes());
         fullDisksNote(layout).ifPresent(notes::add);
-        if (!layout.situation().image().supports(Feature.HEALING)) {
+        if (!layout.input().image().supports(Feature.HEALING)) {
             notes.add("the cluster can heal once you have run lograft metadata upgrade");
         }
-        voterTrouble.ifPresent(failure -> notes.add("a vote cannot be handed over yet: " + failure));
+        voterFailure.ifPresent(failure -> notes.add("a vote cannot be handed over yet: " + failure));
         return new BalanceStatus(
                 settings,
                 notes,
                 layout.brokers().stream()
-                        .flatMap(broker -> BrokerOutlook.of(layout, broker, voters).stream())
+                        .flatMap(broker -> BrokerHealingStatus.of(layout, broker, voters).stream())
                         .toList(),
                 List.copyOf(moves.values()),
-                layout.holdups());
+                layout.blocked());
     }
 
     /**
      * Returns a note about brokers whose disks are too full to receive replicas. Other files count too, so this can
      * affect a small cluster on a shared machine.
      */
-    private static Optional<String> fullDisksNote(Layout layout) {
+    private static Optional<String> fullDisksNote(PlannedClusterLayout layout) {
         double shareMax = layout.settings().healingShare();
-        List<String> full = layout.takers().stream()
+        List<String> full = layout.receivers().stream()
                 .filter(broker -> broker.disks().stream().allMatch(disk -> disk.peakShare(0) > shareMax))
                 .map(broker -> broker.id().toString())
                 .toList();
@@ -121,13 +124,13 @@ public record BalanceStatus(
     }
 
     /** Returns the moves in progress, without those that are only advised. */
-    public Stream<Move> underWay() {
+    public Stream<Move> inProgress() {
         return moves.stream().filter(move -> !move.isAdvice());
     }
 
     /** Returns the number of partitions that cannot be healed or decommissioned without an operator. */
     public long blockedCount() {
-        return holdups.entrySet().stream()
+        return blocked.entrySet().stream()
                 .filter(held -> held.getKey().isBlocking())
                 .flatMap(held -> held.getValue().stream())
                 .distinct()

@@ -22,18 +22,18 @@ public final class Balancer {
     /** Keeps a command well below the limit of the metadata log, even with 15 replicas a partition. */
     private static final int MOVES_PER_COMMAND = 500;
 
-    private BalanceMemory memory;
-    private VoteHealing votes = new VoteHealing();
+    private BalancerObservations memory;
+    private DeadVoterReplacementPlanner votes = new DeadVoterReplacementPlanner();
     private long lastMs;
     /** Why the last change of the voters failed; empty if it succeeded. */
-    private Optional<String> voterTrouble = Optional.empty();
+    private Optional<String> voterFailure = Optional.empty();
 
     /** What to do, in this order, and what to tell operators. */
     public record Round(List<BalanceEffect> effects, BalanceStatus status) {}
 
     /** For a controller that was elected at this time. */
     public Balancer(long nowMs) {
-        memory = new BalanceMemory(nowMs);
+        memory = new BalancerObservations(nowMs);
         lastMs = nowMs;
     }
 
@@ -44,26 +44,27 @@ public final class Balancer {
 
     /** The outcome of an effect that changes the voters. */
     public void votersChanged(Optional<String> failure) {
-        voterTrouble = failure;
+        voterFailure = failure;
         if (failure.isEmpty()) {
             votes.changed();
         }
     }
 
     public Round decide(ClusterImage image, List<BrokerId> voters, BalanceSettings settings, long nowMs) {
-        Situation situation = situation(image, settings, nowMs);
-        Layout layout = BalancePlanner.round(situation, Layout.Pace.LIMITED);
-        Optional<Layout> advice = settings.mode() == BalanceSettings.Mode.ADVISE
-                ? Optional.of(BalancePlanner.round(situation.withMode(BalanceSettings.Mode.HEAL), Layout.Pace.LIMITED))
+        PlannerInput input = plannerInput(image, settings, nowMs);
+        PlannedClusterLayout layout = BalancePlanner.round(input, PlannedClusterLayout.MoveLimit.LIMITED);
+        Optional<PlannedClusterLayout> advice = settings.mode() == BalanceSettings.Mode.ADVISE
+                ? Optional.of(BalancePlanner.round(
+                        input.withMode(BalanceSettings.Mode.HEAL), PlannedClusterLayout.MoveLimit.LIMITED))
                 : Optional.empty();
         List<BalanceEffect> effects = new ArrayList<>();
         if (image.supports(Feature.HEALING)) {
             layout.brokers().forEach(broker -> observe(layout, broker.image()).ifPresent(effects::add));
             commands(layout.moves()).forEach(command -> effects.add(new BalanceEffect.Submit(command)));
             effects.addAll(layout.diskMoves());
-            effects.addAll(votes.next(situation, voters));
+            effects.addAll(votes.next(input, voters));
             layout.brokers()
-                    .forEach(broker -> RetirementSteps.next(image, broker.image(), broker.heldCount(), voters)
+                    .forEach(broker -> BrokerRetirementSteps.next(image, broker.image(), broker.heldCount(), voters)
                             .ifPresent(effects::add));
         }
         layout.partitions().stream()
@@ -72,14 +73,14 @@ public final class Balancer {
         boolean changesVoters = effects.stream()
                 .anyMatch(effect ->
                         effect instanceof BalanceEffect.AddVoter || effect instanceof BalanceEffect.RemoveVoter);
-        voterTrouble = voterTrouble.filter(failure -> changesVoters || votes.isMoving());
-        return new Round(effects, BalanceStatus.of(layout, advice, voters, voterTrouble));
+        voterFailure = voterFailure.filter(failure -> changesVoters || votes.isMoving());
+        return new Round(effects, BalanceStatus.of(layout, advice, voters, voterFailure));
     }
 
     /** Plans an operator's rebalance. {@link #commands} begins it. */
     public List<PlannedMove> rebalance(
             ClusterImage image, BalanceSettings settings, long throttleBytesPerSecond, long nowMs) {
-        return BalancePlanner.rebalance(situation(image, settings, nowMs), throttleBytesPerSecond);
+        return BalancePlanner.rebalance(plannerInput(image, settings, nowMs), throttleBytesPerSecond);
     }
 
     /** The commands that make these moves. */
@@ -92,33 +93,33 @@ public final class Balancer {
         return commands;
     }
 
-    private Situation situation(ClusterImage image, BalanceSettings settings, long nowMs) {
+    private PlannerInput plannerInput(ClusterImage image, BalanceSettings settings, long nowMs) {
         passTime(nowMs);
         memory.observe(image, nowMs);
-        return new Situation(image, settings, memory, nowMs);
+        return new PlannerInput(image, settings, memory, nowMs);
     }
 
     /** Discards all observations after a jump in time, so that the grace period of a new controller applies again. */
     private void passTime(long nowMs) {
         if (Math.abs(nowMs - lastMs) > GAP_MS_MAX) {
-            memory = new BalanceMemory(nowMs);
-            votes = new VoteHealing();
+            memory = new BalancerObservations(nowMs);
+            votes = new DeadVoterReplacementPlanner();
         }
         lastMs = nowMs;
     }
 
     /** The command that stores what this round has found of a broker; empty if that is stored already. */
-    private static Optional<BalanceEffect> observe(Layout layout, BrokerImage broker) {
-        Situation situation = layout.situation();
-        String obstacle = layout.holdups().keySet().stream()
+    private static Optional<BalanceEffect> observe(PlannedClusterLayout layout, BrokerImage broker) {
+        PlannerInput input = layout.input();
+        String blockedReason = layout.blocked().keySet().stream()
                 .filter(holdup -> holdup.isBlocking() && holdup.broker().equals(broker.id()))
-                .min(Comparator.comparing(MoveHoldup::obstacle))
-                .map(MoveHoldup::text)
-                .orElse(situation.isListening() ? broker.healing().observed().obstacle() : "");
+                .min(Comparator.comparing(MoveBlockedReason::cause))
+                .map(MoveBlockedReason::text)
+                .orElse(input.isInGracePeriod() ? broker.healing().observed().obstacle() : "");
         boolean isFilling = layout.filling().contains(broker.id());
-        return broker.observed(situation.nowMs(), isFilling, obstacle).equals(broker)
+        return broker.observed(input.nowMs(), isFilling, blockedReason).equals(broker)
                 ? Optional.empty()
                 : Optional.of(new BalanceEffect.Submit(
-                        new MetadataCommand.ObserveBroker(broker.id(), situation.nowMs(), isFilling, obstacle)));
+                        new MetadataCommand.ObserveBroker(broker.id(), input.nowMs(), isFilling, blockedReason)));
     }
 }

@@ -19,18 +19,18 @@ final class LoadRebalance {
 
     private LoadRebalance() {}
 
-    static void plan(Layout layout) {
-        Scale scale = Scale.ofReplicas(layout, MoveReason.NEW_BROKER);
-        List<PlannedBroker> wanting = layout.takers().stream()
-                .filter(broker -> layout.filling().contains(broker.id()) || isNew(layout, scale, broker))
+    static void plan(PlannedClusterLayout layout) {
+        LoadWeights weights = LoadWeights.ofReplicas(layout, MoveReason.NEW_BROKER);
+        List<PlannedBroker> underfilled = layout.receivers().stream()
+                .filter(broker -> layout.filling().contains(broker.id()) || isNew(layout, weights, broker))
                 .toList();
-        Optional<String> unrest = unrest(layout);
-        if (unrest.isPresent()) {
-            wanting.forEach(broker ->
-                    layout.notes().add("broker " + broker.id() + " waits for its share, because " + unrest.get()));
+        Optional<String> reasonToWait = reasonToWait(layout);
+        if (reasonToWait.isPresent()) {
+            underfilled.forEach(broker -> layout.notes()
+                    .add("broker " + broker.id() + " waits for its share, because " + reasonToWait.get()));
             return;
         }
-        fill(layout, wanting);
+        fill(layout, underfilled);
         if (layout.settings().mode() == BalanceSettings.Mode.EVEN
                 && layout.filling().isEmpty()) {
             evenOut(layout);
@@ -42,20 +42,20 @@ final class LoadRebalance {
      * them, since a few large partitions cannot be shared evenly. They do not count in mode {@code even}, which weighs
      * bytes against traffic, and which filling would keep undoing.
      */
-    private static boolean isNew(Layout layout, Scale scale, PlannedBroker broker) {
-        return scale.isShortOrOver(broker, -NEW_FRACTION)
+    private static boolean isNew(PlannedClusterLayout layout, LoadWeights weights, PlannedBroker broker) {
+        return weights.deviatesInCount(broker, -NEW_FRACTION)
                 || (layout.settings().mode() != BalanceSettings.Mode.EVEN
-                        && scale.isOff(broker, -NEW_FRACTION)
-                        && scale.isMuch(broker, bytesToSpare(layout, broker), END_FRACTION));
+                        && weights.deviates(broker, -NEW_FRACTION)
+                        && weights.exceedsShare(broker, bytesToSpare(layout, broker), END_FRACTION));
     }
 
     /** The size of the replicas that could come from a broker which would still have clearly more bytes than this one. */
-    private static double bytesToSpare(Layout layout, PlannedBroker to) {
+    private static double bytesToSpare(PlannedClusterLayout layout, PlannedBroker to) {
         return layout.partitions().stream()
                 .filter(partition ->
                         !partition.image().isPinned() && !partition.target().contains(to))
                 .filter(partition -> partition.target().stream()
-                        .anyMatch(from -> Layout.RACKS.gain(partition.target(), from, to) >= 0
+                        .anyMatch(from -> PlannedClusterLayout.RACKS.gain(partition.target(), from, to) >= 0
                                 && (from.replicas().bytes() - partition.sizeBytes()) / from.capacity()
                                         > (to.replicas().bytes() + END_FRACTION * partition.sizeBytes())
                                                 / to.capacity()))
@@ -64,9 +64,9 @@ final class LoadRebalance {
     }
 
     /** Returns the reason, if any, why the current loads are too unsettled to plan with. */
-    private static Optional<String> unrest(Layout layout) {
+    private static Optional<String> reasonToWait(PlannedClusterLayout layout) {
         for (PlannedPartition partition : layout.partitions()) {
-            if (partition.isWhole() && !partition.isChanged()) {
+            if (partition.isFullyInSync() && !partition.isChanged()) {
                 continue;
             }
             for (PlannedPartition.Replica replica : partition.replicas()) {
@@ -76,7 +76,7 @@ final class LoadRebalance {
                 }
                 if (!replica.isInSync()
                         && !replica.isArriving()
-                        && !layout.situation().isDead(broker)) {
+                        && !layout.input().isDead(broker)) {
                     return Optional.of("broker " + broker.id() + (broker.fenced() ? " is down" : " is out of sync"));
                 }
             }
@@ -84,33 +84,34 @@ final class LoadRebalance {
         return Optional.empty();
     }
 
-    private static void fill(Layout layout, List<PlannedBroker> wanting) {
-        Situation situation = layout.situation();
-        layout.filling().retainAll(wanting.stream().map(PlannedBroker::id).toList());
+    private static void fill(PlannedClusterLayout layout, List<PlannedBroker> underfilled) {
+        PlannerInput input = layout.input();
+        layout.filling().retainAll(underfilled.stream().map(PlannedBroker::id).toList());
         List<PlannedBroker> ready = new ArrayList<>();
-        for (PlannedBroker broker : wanting) {
-            if (!situation.isSettled(broker.image())) {
-                long fromMs = situation.memory().unchangedSinceMs(broker.id())
+        for (PlannedBroker broker : underfilled) {
+            if (!input.isSettled(broker.image())) {
+                long fromMs = input.memory().unchangedSinceMs(broker.id())
                         + layout.settings().settleMs();
                 layout.notes()
-                        .add("broker " + broker.id() + " gets its share from " + MoveHoldup.time(fromMs)
+                        .add("broker " + broker.id() + " gets its share from " + MoveBlockedReason.time(fromMs)
                                 + " on, if it stays up");
             } else if (!layout.filling().contains(broker.id())
                     && broker.diskFor(0, layout.settings().fillableShare()).isEmpty()) {
                 layout.notes()
                         .add("broker " + broker.id()
                                 + " has less than half of its share, but its disks are too full for more");
-            } else if (broker.diskBytes() > 0 && !situation.isInMaintenance(broker.image())) {
+            } else if (broker.diskBytes() > 0 && !input.isInMaintenance(broker.image())) {
                 ready.add(broker);
             }
         }
         if (ready.isEmpty()) {
             return;
         }
-        Levelling levelling = new Levelling(layout, MoveReason.NEW_BROKER, ready, Levelling.Wish.ANY);
-        levelling.levelReplicas();
+        BrokerLoadEqualizer equalizer =
+                new BrokerLoadEqualizer(layout, MoveReason.NEW_BROKER, ready, BrokerLoadEqualizer.MoveFilter.ANY);
+        equalizer.levelReplicas();
         if (ready.stream().noneMatch(PlannedBroker::isReceiving)) {
-            levelling.levelLeaders();
+            equalizer.levelLeaders();
         }
         for (PlannedBroker broker : ready) {
             if (broker.isReceiving()) {
@@ -125,35 +126,36 @@ final class LoadRebalance {
     }
 
     /** Evens out the load. Leaderships move first, because that copies no data. */
-    private static void evenOut(Layout layout) {
-        BalanceMemory memory = layout.situation().memory();
-        long fromMs = memory.beganMs() + BalanceMemory.AVERAGE_MS;
-        if (layout.situation().nowMs() < fromMs) {
+    private static void evenOut(PlannedClusterLayout layout) {
+        BalancerObservations memory = layout.input().memory();
+        long fromMs = memory.beganMs() + BalancerObservations.AVERAGE_MS;
+        if (layout.input().nowMs() < fromMs) {
             layout.notes()
-                    .add("the controller watches the load until " + MoveHoldup.time(fromMs)
+                    .add("the controller watches the load until " + MoveBlockedReason.time(fromMs)
                             + " before it evens it out");
             return;
         }
         MoveReason reason = MoveReason.UNEVEN_LOAD;
-        if (isUneven(layout, Scale.ofLeaderships(layout, reason))
-                || isUneven(layout, Scale.ofReplicas(layout, reason))) {
+        if (isUneven(layout, LoadWeights.ofLeaderships(layout, reason))
+                || isUneven(layout, LoadWeights.ofReplicas(layout, reason))) {
             memory.beginRebalance();
         }
-        Levelling levelling = new Levelling(
+        BrokerLoadEqualizer equalizer = new BrokerLoadEqualizer(
                 layout,
                 reason,
-                layout.takers(),
-                (scale, from, to) -> scale.isOff(from, END_FRACTION) || scale.isOff(to, -END_FRACTION));
+                layout.receivers(),
+                (weights, from, to) -> weights.deviates(from, END_FRACTION) || weights.deviates(to, -END_FRACTION));
         if (memory.isRebalancing()
-                && !levelling.levelLeaders()
-                && !levelling.levelReplicas()
-                && layout.takers().stream().noneMatch(PlannedBroker::isReceiving)) {
+                && !equalizer.levelLeaders()
+                && !equalizer.levelReplicas()
+                && layout.receivers().stream().noneMatch(PlannedBroker::isReceiving)) {
             memory.endRebalance();
         }
     }
 
-    private static boolean isUneven(Layout layout, Scale scale) {
-        return layout.takers().stream()
-                .anyMatch(broker -> scale.isOff(broker, BEGIN_FRACTION) || scale.isOff(broker, -BEGIN_FRACTION));
+    private static boolean isUneven(PlannedClusterLayout layout, LoadWeights weights) {
+        return layout.receivers().stream()
+                .anyMatch(broker ->
+                        weights.deviates(broker, BEGIN_FRACTION) || weights.deviates(broker, -BEGIN_FRACTION));
     }
 }

@@ -10,7 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A broker in the balancer's {@link Layout}, with the load that it will have once all moves have ended. */
+/**
+ * A broker in the balancer's {@link PlannedClusterLayout}, with the load that it will have once all moves have ended.
+ */
 final class PlannedBroker {
     private static final int ARRIVALS_MAX = 20;
     private static final long ARRIVING_BYTES_MAX = 5_000_000_000L;
@@ -19,7 +21,7 @@ final class PlannedBroker {
     private final String rack;
     private final BrokerReport report;
     private final List<PlannedDisk> disks = new ArrayList<>();
-    private final boolean isTaker;
+    private final boolean acceptsReplicas;
     private BrokerLoad replicas = BrokerLoad.NONE;
     private BrokerLoad leaderships = BrokerLoad.NONE;
     private int heldCount;
@@ -27,11 +29,11 @@ final class PlannedBroker {
     private long arrivingBytes;
     private double capacity = 1;
 
-    PlannedBroker(BrokerImage image, Situation situation) {
+    PlannedBroker(BrokerImage image, PlannerInput input) {
         this.image = image;
-        this.rack = situation.image().rack(image.id());
-        this.report = situation.memory().report(image.id());
-        this.isTaker = image.isAvailableForMore() && !situation.image().isControllerOnly(image.id());
+        this.rack = input.image().rack(image.id());
+        this.report = input.memory().report(image.id());
+        this.acceptsReplicas = image.acceptsNewReplicas() && !input.image().isControllerOnly(image.id());
         for (DirectoryId directory : image.directories().usable()) {
             disks.add(report.disks().stream()
                     .filter(disk -> disk.id().equals(directory))
@@ -65,8 +67,8 @@ final class PlannedBroker {
     }
 
     /** True if the metadata let it have new replicas. */
-    boolean isTaker() {
-        return isTaker;
+    boolean acceptsReplicas() {
+        return acceptsReplicas;
     }
 
     /** The disk of a replica. One that has no directory yet will probably get the emptiest. */
@@ -112,7 +114,7 @@ final class PlannedBroker {
         return capacity;
     }
 
-    void rate(double relativeCapacity) {
+    void setCapacity(double relativeCapacity) {
         capacity = relativeCapacity;
     }
 
@@ -125,11 +127,11 @@ final class PlannedBroker {
         return leaderships;
     }
 
-    void carry(BrokerLoad replica, int times) {
+    void addReplicaLoad(BrokerLoad replica, int times) {
         replicas = replicas.plus(replica, times);
     }
 
-    void lead(BrokerLoad leadership, int times) {
+    void addLeaderLoad(BrokerLoad leadership, int times) {
         leaderships = leaderships.plus(leadership, times);
     }
 

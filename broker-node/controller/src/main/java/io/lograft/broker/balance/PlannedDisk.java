@@ -4,8 +4,8 @@ import io.lograft.metadata.command.DirectoryId;
 import java.util.Map;
 
 /**
- * A log directory in the balancer's {@link Layout}. Its usage is the reported one, corrected for the moves that the
- * report does not show yet. So an old report cannot lead several rounds to fill the same disk.
+ * A log directory in the balancer's {@link PlannedClusterLayout}. Its usage is the reported one, corrected for the
+ * moves that the report does not show yet. So an old report cannot lead several rounds to fill the same disk.
  */
 final class PlannedDisk {
     private final DirectoryId id;

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A partition in the balancer's {@link Layout}. Each change of its target replicas updates the load of the affected
- * brokers and disks.
+ * A partition in the balancer's {@link PlannedClusterLayout}. Each change of its target replicas updates the load of
+ * the affected brokers and disks.
  */
 final class PlannedPartition {
     private final PartitionId id;
@@ -55,17 +55,21 @@ final class PlannedPartition {
     }
 
     PlannedPartition(
-            TopicImage topic, PartitionImage image, Map<BrokerId, PlannedBroker> brokers, BalanceMemory memory) {
+            TopicImage topic, PartitionImage image, Map<BrokerId, PlannedBroker> brokers, BalancerObservations memory) {
         this.id = new PartitionId(topic.id(), image.partition());
         this.topic = topic;
         this.image = image;
         long largest = 0;
-        for (ReplicaAssignment place : image.replicas()) {
-            PlannedBroker broker = brokers.get(place.broker());
+        for (ReplicaAssignment assignment : image.replicas()) {
+            PlannedBroker broker = brokers.get(assignment.broker());
             Origin origin = replicas.size() < image.formerReplicaCount() ? Origin.FORMER : Origin.ADDED;
             long bytes = broker.reportedBytes(id);
             replicas.add(new Replica(
-                    broker, broker.disk(place.directory()), bytes, image.isr().contains(place.broker()), origin));
+                    broker,
+                    broker.disk(assignment.directory()),
+                    bytes,
+                    image.isr().contains(assignment.broker()),
+                    origin));
             largest = Math.max(largest, bytes);
             broker.hold();
             target.add(broker);
@@ -87,13 +91,13 @@ final class PlannedPartition {
     private void book(int times) {
         for (PlannedBroker broker : target) {
             Replica replica = replica(broker).orElseThrow();
-            broker.carry(asReplica, times);
+            broker.addReplicaLoad(asReplica, times);
             replica.disk().keep(times * sizeBytes);
             if (replica.isArriving()) {
                 broker.receive(lackingBytes(replica), times);
             }
         }
-        target.getFirst().lead(asLeadership, times);
+        target.getFirst().addLeaderLoad(asLeadership, times);
     }
 
     PartitionId id() {
@@ -168,7 +172,7 @@ final class PlannedPartition {
     }
 
     /** Returns true if it has a leader, all replicas are in sync, and no move is running. */
-    boolean isWhole() {
+    boolean isFullyInSync() {
         return image.hasLeader()
                 && !isMoving()
                 && image.isr().size() == image.replicas().size();
@@ -225,11 +229,11 @@ final class PlannedPartition {
                         && target.stream().map(PlannedBroker::id).toList().equals(image.replicaIds()))) {
             return Optional.empty();
         }
-        List<ReplicaAssignment> places = target.stream()
+        List<ReplicaAssignment> assignments = target.stream()
                 .map(broker -> new ReplicaAssignment(
                         broker.id(), replica(broker).orElseThrow().disk().id()))
                 .toList();
         return Optional.of(new PlannedMove(
-                id, image.partitionEpoch(), isCancelled ? List.of() : places, reason, throttleBytesPerSecond));
+                id, image.partitionEpoch(), isCancelled ? List.of() : assignments, reason, throttleBytesPerSecond));
     }
 }

@@ -14,19 +14,19 @@ final class RackRepair {
     private RackRepair() {}
 
     /** Adds the moves to the layout. With {@link MoveReason#REBALANCE}, it also moves pinned partitions. */
-    static void plan(Layout layout, MoveReason reason) {
+    static void plan(PlannedClusterLayout layout, MoveReason reason) {
         Map<String, PlannedBroker> oneOfEachRack = new TreeMap<>();
-        layout.takers().forEach(broker -> oneOfEachRack.putIfAbsent(broker.rack(), broker));
+        layout.receivers().forEach(broker -> oneOfEachRack.putIfAbsent(broker.rack(), broker));
         if (oneOfEachRack.size() < 2) {
             return;
         }
         for (PlannedPartition partition : layout.partitions()) {
-            boolean isBetter = partition.isWhole() && !partition.isChanged();
+            boolean isBetter = partition.isFullyInSync() && !partition.isChanged();
             while (isBetter) {
                 PlannedBroker crowded = mostCrowded(partition.target());
-                isBetter = Layout.RACKS.count(partition.target(), crowded) > 1
+                isBetter = PlannedClusterLayout.RACKS.count(partition.target(), crowded) > 1
                         && oneOfEachRack.values().stream()
-                                .anyMatch(to -> Layout.RACKS.gain(partition.target(), crowded, to) > 0)
+                                .anyMatch(to -> PlannedClusterLayout.RACKS.gain(partition.target(), crowded, to) > 0)
                         && separate(layout, partition, crowded, reason);
             }
         }
@@ -34,18 +34,20 @@ final class RackRepair {
 
     private static PlannedBroker mostCrowded(List<PlannedBroker> target) {
         return Collections.max(
-                target.reversed(), Comparator.comparingInt(broker -> Layout.RACKS.count(target, broker)));
+                target.reversed(), Comparator.comparingInt(broker -> PlannedClusterLayout.RACKS.count(target, broker)));
     }
 
-    private static boolean separate(Layout layout, PlannedPartition partition, PlannedBroker from, MoveReason reason) {
-        Predicate<PlannedBroker> isBetter = to -> Layout.RACKS.gain(partition.target(), from, to) > 0;
-        if (Destinations.free(layout, partition).stream().noneMatch(isBetter)) {
+    private static boolean separate(
+            PlannedClusterLayout layout, PlannedPartition partition, PlannedBroker from, MoveReason reason) {
+        Predicate<PlannedBroker> isBetter = to -> PlannedClusterLayout.RACKS.gain(partition.target(), from, to) > 0;
+        if (MoveDestinationChooser.free(layout, partition).stream().noneMatch(isBetter)) {
             return false;
         }
-        Optional<MoveHoldup.Obstacle> obstacle = partition.image().isPinned() && reason != MoveReason.REBALANCE
-                ? Optional.of(MoveHoldup.Obstacle.PINNED)
-                : Destinations.move(layout, partition, new Destinations.Search(from, reason, isBetter), List.of(from));
-        obstacle.ifPresent(found -> layout.holdUp(partition, new MoveHoldup(MoveReason.RACKS, from, found)));
-        return obstacle.isEmpty();
+        Optional<MoveBlockedReason.Cause> cause = partition.image().isPinned() && reason != MoveReason.REBALANCE
+                ? Optional.of(MoveBlockedReason.Cause.PINNED)
+                : MoveDestinationChooser.move(
+                        layout, partition, new MoveDestinationChooser.Search(from, reason, isBetter), List.of(from));
+        cause.ifPresent(found -> layout.markBlocked(partition, new MoveBlockedReason(MoveReason.RACKS, from, found)));
+        return cause.isEmpty();
     }
 }

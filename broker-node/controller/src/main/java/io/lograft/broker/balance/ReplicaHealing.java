@@ -1,6 +1,6 @@
 package io.lograft.broker.balance;
 
-import io.lograft.broker.balance.MoveHoldup.Obstacle;
+import io.lograft.broker.balance.MoveBlockedReason.Cause;
 import io.lograft.broker.balance.PlannedPartition.Origin;
 import io.lograft.broker.balance.PlannedPartition.Replica;
 import io.lograft.metadata.command.MoveReason;
@@ -19,23 +19,23 @@ import java.util.Optional;
  * <p>It never drops a replica that is in sync. Only the end of a move does that, when its whole target is in sync.
  */
 final class ReplicaHealing {
-    private final Layout layout;
-    private final Situation situation;
+    private final PlannedClusterLayout layout;
+    private final PlannerInput input;
     private final boolean isOutage;
 
-    private ReplicaHealing(Layout layout) {
+    private ReplicaHealing(PlannedClusterLayout layout) {
         this.layout = layout;
-        this.situation = layout.situation();
-        this.isOutage = Outage.isOn(layout);
+        this.input = layout.input();
+        this.isOutage = NetworkOutageDetector.isOutage(layout);
     }
 
-    static void plan(Layout layout) {
+    static void plan(PlannedClusterLayout layout) {
         ReplicaHealing healing = new ReplicaHealing(layout);
         if (healing.isOutage) {
-            healing.situation.memory().sawOutage(healing.situation.nowMs());
+            healing.input.memory().sawOutage(healing.input.nowMs());
         }
         layout.partitions().stream()
-                .filter(partition -> !partition.isWhole() || isLeftByRetiring(partition))
+                .filter(partition -> !partition.isFullyInSync() || isLeftByRetiring(partition))
                 .sorted(Comparator.comparingInt(
                         partition -> partition.image().isr().size()))
                 .forEach(healing::heal);
@@ -59,12 +59,12 @@ final class ReplicaHealing {
         for (PlannedBroker broker : partition.target()) {
             Replica replica = partition.replica(broker).orElseThrow();
             need(partition, replica)
-                    .ifPresent(need -> brake(partition, replica, need)
+                    .ifPresent(need -> blockedReason(partition, replica, need)
                             .ifPresentOrElse(
-                                    holdup -> layout.holdUp(partition, holdup), () -> leaving.put(broker, need)));
+                                    holdup -> layout.markBlocked(partition, holdup), () -> leaving.put(broker, need)));
         }
         leaving.forEach((broker, need) -> replace(partition, broker, need, List.copyOf(leaving.keySet()))
-                .ifPresent(obstacle -> layout.holdUp(partition, new MoveHoldup(need, broker, obstacle))));
+                .ifPresent(cause -> layout.markBlocked(partition, new MoveBlockedReason(need, broker, cause))));
         followThrottle(partition);
     }
 
@@ -102,8 +102,8 @@ final class ReplicaHealing {
         return broker.isAvailable()
                 ? !broker.isAvailable(added.disk().id())
                         || (!added.isInSync()
-                                && situation.staysSick(broker, added.disk().id()))
-                : situation.isSettled(broker);
+                                && input.staysSick(broker, added.disk().id()))
+                : input.isSettled(broker);
     }
 
     /** Why a replica of the target may have to be replaced. */
@@ -126,56 +126,56 @@ final class ReplicaHealing {
     }
 
     /** Returns what prevents replacing the replica now, if anything. A decommission is never delayed. */
-    private Optional<MoveHoldup> brake(PlannedPartition partition, Replica replica, MoveReason need) {
+    private Optional<MoveBlockedReason> blockedReason(PlannedPartition partition, Replica replica, MoveReason need) {
         PlannedBroker broker = replica.broker();
         boolean isOperatorsMove = partition.isMoving() && !isOwnMove(partition);
         if (replica.origin() == Origin.ADDED) {
             return isOperatorsMove && !isLeftByRetiring(partition)
-                    ? Optional.of(new MoveHoldup(need, broker, Obstacle.OPERATORS_MOVE))
+                    ? Optional.of(new MoveBlockedReason(need, broker, Cause.OPERATORS_MOVE))
                     : Optional.empty();
         }
         if (need == MoveReason.DECOMMISSION) {
             return Optional.empty();
         }
         if (!layout.settings().mode().heals()) {
-            return Optional.of(new MoveHoldup(need, broker, Obstacle.MODE));
+            return Optional.of(new MoveBlockedReason(need, broker, Cause.MODE));
         }
         long deadAtMs = need == MoveReason.DEAD_BROKER
-                ? situation.deadAtMs(broker.image())
-                : situation.deadAtMs(broker.image(), replica.disk().id());
-        if (situation.nowMs() < deadAtMs) {
-            Obstacle obstacle =
-                    situation.isInMaintenance(broker.image()) ? Obstacle.MAINTENANCE : Obstacle.NOT_DEAD_YET;
-            return Optional.of(new MoveHoldup(need, broker.id(), obstacle, deadAtMs));
+                ? input.deadAtMs(broker.image())
+                : input.deadAtMs(broker.image(), replica.disk().id());
+        if (input.nowMs() < deadAtMs) {
+            Cause cause = input.isInMaintenance(broker.image()) ? Cause.MAINTENANCE : Cause.NOT_DEAD_YET;
+            return Optional.of(new MoveBlockedReason(need, broker.id(), cause, deadAtMs));
         }
-        if (situation.isListening()) {
-            return Optional.of(new MoveHoldup(need, broker.id(), Obstacle.LISTENING, situation.listeningUntilMs()));
+        if (input.isInGracePeriod()) {
+            return Optional.of(new MoveBlockedReason(need, broker.id(), Cause.LISTENING, input.gracePeriodEndMs()));
         }
         if (isOperatorsMove) {
-            return Optional.of(new MoveHoldup(need, broker, Obstacle.OPERATORS_MOVE));
+            return Optional.of(new MoveBlockedReason(need, broker, Cause.OPERATORS_MOVE));
         }
         if (partition.topic().isBelowMinimum(partition.image())) {
             return Optional.empty();
         }
         if (isOutage) {
-            return Optional.of(new MoveHoldup(need, broker, Obstacle.OUTAGE));
+            return Optional.of(new MoveBlockedReason(need, broker, Cause.OUTAGE));
         }
-        return situation.nowMs() < situation.recoveringUntilMs()
-                ? Optional.of(new MoveHoldup(need, broker.id(), Obstacle.NOT_DEAD_YET, situation.recoveringUntilMs()))
+        return input.nowMs() < input.recoveringUntilMs()
+                ? Optional.of(new MoveBlockedReason(need, broker.id(), Cause.NOT_DEAD_YET, input.recoveringUntilMs()))
                 : Optional.empty();
     }
 
-    private Optional<Obstacle> replace(
+    private Optional<Cause> replace(
             PlannedPartition partition, PlannedBroker from, MoveReason need, List<PlannedBroker> leaving) {
         if (!partition.image().hasLeader()) {
             return Optional.of(
-                    Destinations.free(layout, partition).isEmpty() ? Obstacle.NO_BROKER : Obstacle.NO_LEADER);
+                    MoveDestinationChooser.free(layout, partition).isEmpty() ? Cause.NO_BROKER : Cause.NO_LEADER);
         }
         // A running move keeps its owner, and its reason unless the new one is more urgent.
         boolean keepsReason = (partition.isMoving() || partition.isChanged())
                 && !partition.reason().isOptional();
         MoveReason reason = keepsReason ? partition.reason() : need;
-        return Destinations.move(layout, partition, new Destinations.Search(from, reason, broker -> true), leaving);
+        return MoveDestinationChooser.move(
+                layout, partition, new MoveDestinationChooser.Search(from, reason, broker -> true), leaving);
     }
 
     /** The moves of a decommission have the throttle of its order, which an operator may change meanwhile. */

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  *                                                                 and is probed, unless its voter responds
  * </pre>
  *
- * <p>A broker without a stream gets the session timeout once more after {@link #wasDeaf}.
+ * <p>A broker without a stream gets the session timeout once more after {@link #controllerStalled}.
  *
  * <p>Owned by: the controller's loop. Call {@link #elected} first, and {@link #tick} when {@link #nextDeadlineMs} is
  * reached. Other calls need only be in time order.
@@ -59,7 +59,7 @@ public final class BrokerLiveness {
          * Whether a controller stall may extend its deadline. That is allowed once per stream, unless it is known to be
          * gone.
          */
-        private boolean mayBeUnheard = true;
+        private boolean mayGetExtension = true;
 
         private final Deque<Long> fencedAtMs = new ArrayDeque<>();
 
@@ -111,7 +111,7 @@ public final class BrokerLiveness {
      * Gives the former controller the full session timeout if its voter responds, since it has resigned or was only
      * slow. On a busy machine, the probe may take longer than the grace period.
      */
-    public void voterAnswered(BrokerId broker, long nowMs) {
+    public void voterResponded(BrokerId broker, long nowMs) {
         Tracked tracked = brokers.get(broker);
         if (tracked != null && tracked.isSuspect) {
             tracked.dueAt(nowMs + settings.sessionTimeoutMs());
@@ -153,7 +153,7 @@ public final class BrokerLiveness {
         }
         if (tracked.ref.equals(broker)) {
             tracked.hasStream = true;
-            tracked.mayBeUnheard = true;
+            tracked.mayGetExtension = true;
             tracked.dueAt(nowMs + settings.sessionTimeoutMs());
         }
     }
@@ -167,7 +167,7 @@ public final class BrokerLiveness {
     }
 
     /** Handles a broken session stream. Must not be called if the broker has opened another since. */
-    public void broke(BrokerRef broker, long nowMs, List<LivenessEffect> effects) {
+    public void streamBroke(BrokerRef broker, long nowMs, List<LivenessEffect> effects) {
         Tracked tracked = present(broker);
         if (tracked == null || !tracked.hasStream) {
             return;
@@ -177,7 +177,7 @@ public final class BrokerLiveness {
             return;
         }
         if (tracked.isDraining) {
-            tracked.mayBeUnheard = false;
+            tracked.mayGetExtension = false;
             tracked.dueAt(nowMs);
             return;
         }
@@ -190,19 +190,19 @@ public final class BrokerLiveness {
      *
      * @param brokerEpoch the responding process's epoch; if it differs from the probed one, that process is gone
      */
-    public void answered(BrokerRef broker, long brokerEpoch, long nowMs) {
+    public void probeSucceeded(BrokerRef broker, long brokerEpoch, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
-            tracked.mayBeUnheard &= brokerEpoch == broker.epoch();
+            tracked.mayGetExtension &= brokerEpoch == broker.epoch();
             tracked.dueAt(brokerEpoch == broker.epoch() ? nowMs + settings.sessionTimeoutMs() : nowMs);
         }
     }
 
     /**
      * Repeats a probe that timed out, until the broker is back or fenced. The same delay may also cause
-     * {@link #wasDeaf}, and a dead broker would then keep its partitions for a whole session timeout.
+     * {@link #controllerStalled}, and a dead broker would then keep its partitions for a whole session timeout.
      */
-    public void unanswered(BrokerRef broker, List<LivenessEffect> effects) {
+    public void probeTimedOut(BrokerRef broker, List<LivenessEffect> effects) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
             effects.add(new LivenessEffect.Probe(broker));
@@ -210,10 +210,10 @@ public final class BrokerLiveness {
     }
 
     /** A probe found the broker's port closed: its process has ended, and the grace is of no use. */
-    public void absent(BrokerRef broker, long nowMs) {
+    public void probeRefused(BrokerRef broker, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
-            tracked.mayBeUnheard = false;
+            tracked.mayGetExtension = false;
             tracked.dueAt(nowMs);
         }
     }
@@ -222,13 +222,13 @@ public final class BrokerLiveness {
      * Extends the deadlines of disconnected brokers after the controller could not read its sockets. Brokers drop their
      * streams to a silent controller, and need several round trips to reconnect.
      */
-    public void wasDeaf(long sinceMs, long nowMs) {
+    public void controllerStalled(long sinceMs, long nowMs) {
         if (nowMs - sinceMs <= settings.streamGraceMs()) {
             return;
         }
         for (Tracked tracked : brokers.values()) {
-            if (!tracked.isFenced && !tracked.hasStream && tracked.mayBeUnheard) {
-                tracked.mayBeUnheard = false;
+            if (!tracked.isFenced && !tracked.hasStream && tracked.mayGetExtension) {
+                tracked.mayGetExtension = false;
                 tracked.dueAt(nowMs + settings.sessionTimeoutMs());
             }
         }

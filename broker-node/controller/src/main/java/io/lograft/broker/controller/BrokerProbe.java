@@ -23,19 +23,19 @@ final class BrokerProbe {
     private final long timeoutMs;
 
     /** The outcome of a probe. */
-    sealed interface Finding {
+    sealed interface Result {
         /** A broker responded. */
-        record Answered(ProbeResponse response) implements Finding {}
+        record Responded(ProbeResponse response) implements Result {}
 
         /** The host is up and says that nothing listens there: the process is gone. */
-        record NobodyListens() implements Finding {}
+        record ConnectionRefused() implements Result {}
 
         /** No usable response arrived in time. */
-        record Silence() implements Finding {}
+        record NoResponse() implements Result {}
 
         /** Returns the response, if there is one. */
-        default Optional<ProbeResponse> answer() {
-            return this instanceof Answered answered ? Optional.of(answered.response()) : Optional.empty();
+        default Optional<ProbeResponse> responseIfAny() {
+            return this instanceof Responded responded ? Optional.of(responded.response()) : Optional.empty();
         }
     }
 
@@ -47,7 +47,7 @@ final class BrokerProbe {
     }
 
     /** Probes a broker, and calls back once on the loop. */
-    void ask(BrokerId broker, Consumer<Finding> callback) {
+    void probe(BrokerId broker, Consumer<Result> callback) {
         loop.execute(() -> new Attempts(broker, callback).next());
     }
 
@@ -68,11 +68,11 @@ final class BrokerProbe {
     /** The attempts of one probe. It reconnects if the connection breaks, as happens while a process is dying. */
     private final class Attempts {
         private final BrokerId broker;
-        private final Consumer<Finding> callback;
+        private final Consumer<Result> callback;
         private final long deadlineMs = loop.clock().nowMs() + timeoutMs;
         private boolean isOver;
 
-        private Attempts(BrokerId broker, Consumer<Finding> callback) {
+        private Attempts(BrokerId broker, Consumer<Result> callback) {
             this.broker = broker;
             this.callback = callback;
         }
@@ -81,7 +81,7 @@ final class BrokerProbe {
             Optional<ManagedChannel> channel = channels.channelTo(broker);
             long leftMs = deadlineMs - loop.clock().nowMs();
             if (channel.isEmpty() || leftMs <= 0) {
-                end(new Finding.Silence());
+                end(new Result.NoResponse());
                 return;
             }
             channel.get().resetConnectBackoff();
@@ -91,7 +91,7 @@ final class BrokerProbe {
                     .probe(ProbeRequest.getDefaultInstance(), new StreamObserver<>() {
                         @Override
                         public void onNext(ProbeResponse response) {
-                            loop.execute(() -> end(new Finding.Answered(response)));
+                            loop.execute(() -> end(new Result.Responded(response)));
                         }
 
                         @Override
@@ -108,18 +108,18 @@ final class BrokerProbe {
 
         private void failed(Throwable failure) {
             if (isRefusal(failure)) {
-                end(new Finding.NobodyListens());
+                end(new Result.ConnectionRefused());
             } else if (Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE) {
                 loop.schedule(RETRY_MS, this::next);
             } else {
-                end(new Finding.Silence());
+                end(new Result.NoResponse());
             }
         }
 
-        private void end(Finding finding) {
+        private void end(Result result) {
             if (!isOver) {
                 isOver = true;
-                callback.accept(finding);
+                callback.accept(result);
             }
         }
     }

@@ -1,21 +1,21 @@
 package io.lograft.broker.controller;
 
 import io.grpc.BindableService;
+import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.concurrent.TimeLimit;
-import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.concurrent.TimeLimitedRunner;
 import io.lograft.broker.health.HealthSettings;
 import io.lograft.broker.http.StartupWait;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.ratis.LeadershipListener;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumDirectory;
 import io.lograft.metadata.ratis.QuorumFormation;
+import io.lograft.metadata.ratis.RaftLeadershipListener;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
@@ -59,28 +59,28 @@ public final class ControllerNode implements AutoCloseable {
     private final BrokerId self;
     private final QuorumConfig config;
     private final GrpcTransport transport;
-    private final BrokerFacts facts;
+    private final LocalBrokerInfo facts;
     private final EventLoop loop;
-    private final Workers starter;
+    private final BlockingTaskPool starter;
     private final Consumer<Throwable> fatal;
     private final ControllerRuntime runtime;
-    private final VoterAnnouncer announcer;
+    private final VoterStatusAnnouncer announcer;
     private final ControllerServiceApi service;
     private final QuorumServiceApi quorumService;
     private volatile QuorumDirectory directory;
     private volatile MetadataQuorum quorum;
     private volatile String note = "";
-    private volatile VoterSet heard = VoterSet.UNKNOWN;
+    private volatile VoterSet announced = VoterSet.UNKNOWN;
     /** The voters found by the bootstrap search. The broker's session learns them by querying the local service. */
     private volatile VoterSet found = VoterSet.UNKNOWN;
 
     private volatile boolean isStalled;
     /** Null where this broker does not vote, or did not when it started. */
-    private volatile VoterStart voterStart;
+    private volatile VoterReadinessChecker voterReadiness;
     /** Why the quorum cannot form yet; empty if this broker is not waiting for that. */
-    private volatile String missing = "";
+    private volatile String formationBlockedReason = "";
 
-    /** The kind of {@link #missing}, valid while that is not empty. */
+    /** The kind of {@link #formationBlockedReason}, valid while that is not empty. */
     private volatile Set<StartupWait> waits = Set.of();
     /** This directory was a voter's while this process ran. */
     private volatile boolean hasVoted;
@@ -88,7 +88,7 @@ public final class ControllerNode implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** Where a broker without metadata looks for its cluster, and whether it may found one if no broker is there. */
-    public record Bootstrap(List<VoterAddress> places, boolean foundsAlone) {}
+    public record Bootstrap(List<VoterAddress> addresses, boolean foundsAlone) {}
 
     /**
      * Creates the node, which does not vote before {@link #start}.
@@ -102,7 +102,7 @@ public final class ControllerNode implements AutoCloseable {
             ControllerSettings settings,
             GrpcTransport transport,
             PeerChannels channels,
-            BrokerFacts facts,
+            LocalBrokerInfo facts,
             Consumer<Throwable> fatal) {
         this.self = config.self().broker();
         this.config = config;
@@ -110,15 +110,15 @@ public final class ControllerNode implements AutoCloseable {
         this.facts = facts;
         this.fatal = fatal;
         this.loop = new EventLoop("controller", io.lograft.broker.concurrent.Clock.SYSTEM, 10_000, fatal);
-        this.starter = new Workers("quorum-start", 1, fatal);
+        this.starter = new BlockingTaskPool("quorum-start", 1, fatal);
         BrokerProbe probe = new BrokerProbe(loop, channels, settings.probeTimeoutMs());
-        HeartbeatBarrier heartbeats =
-                new HeartbeatBarrier(loop, judge -> transport.afterSocketsAreRead(() -> loop.execute(judge)));
+        UnreadHeartbeatBarrier heartbeats =
+                new UnreadHeartbeatBarrier(loop, check -> transport.afterSocketsAreRead(() -> loop.execute(check)));
         this.runtime = new ControllerRuntime(self, loop, settings, probe, heartbeats, this::submit);
-        this.announcer = new VoterAnnouncer(loop, runtime::tellAll);
+        this.announcer = new VoterStatusAnnouncer(loop, runtime::broadcast);
         runtime.greetWith(announcer::greeting);
-        Registrations registrations = new Registrations(runtime, loop, probe, this::submit);
-        this.service = new ControllerServiceApi(self, loop, runtime, registrations, new Facts(facts));
+        BrokerSessionRegistrar registrations = new BrokerSessionRegistrar(runtime, loop, probe, this::submit);
+        this.service = new ControllerServiceApi(self, loop, runtime, registrations, new LocalNodeInfo(facts));
         VoterChanges changes = new VoterChanges(self, loop, channels::channelTo, runtime::image);
         this.quorumService = new QuorumServiceApi(self, loop, changes, announcer, this::running, this::prepare);
     }
@@ -128,16 +128,16 @@ public final class ControllerNode implements AutoCloseable {
      *
      * @param ownVitals of this broker, whose heartbeats do not arrive while its network thread is blocked
      */
-    public void judgeHealth(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
+    public void startHealthChecks(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
         runtime.health().start(ownVitals, settings);
     }
 
     /** Commits a command of the controller itself. It is refused unless this broker is the controller. */
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         MetadataQuorum running = quorum;
         return running == null
-                ? CompletableFuture.completedFuture(
-                        CommandReply.refused(ErrorCode.NOT_CONTROLLER, "broker " + self + " does not vote any more"))
+                ? CompletableFuture.completedFuture(MetadataCommandReply.refused(
+                        ErrorCode.NOT_CONTROLLER, "broker " + self + " does not vote any more"))
                 : running.submit(command);
     }
 
@@ -146,15 +146,15 @@ public final class ControllerNode implements AutoCloseable {
     }
 
     /** This broker's part in the quorum, for the service. */
-    private final class Facts implements ControllerServiceApi.NodeFacts {
-        private final BrokerFacts broker;
+    private final class LocalNodeInfo implements ControllerServiceApi.NodeInfo {
+        private final LocalBrokerInfo broker;
 
-        private Facts(BrokerFacts broker) {
+        private LocalNodeInfo(LocalBrokerInfo broker) {
             this.broker = broker;
         }
 
         @Override
-        public BrokerFacts broker() {
+        public LocalBrokerInfo broker() {
             return broker;
         }
 
@@ -185,11 +185,11 @@ public final class ControllerNode implements AutoCloseable {
             MetadataQuorum running = quorum;
             return Optional.of(DescribeVoterResponse.newBuilder()
                     .setSelf(new Voter(config.self(), opened.directoryId()).toString())
-                    .addAllFormation(VoterMessages.texts(opened.formation().orElse(List.of())))
+                    .addAllFormation(VoterSetCodec.texts(opened.formation().orElse(List.of())))
                     .addAllVoters(
                             running == null
                                     ? List.of()
-                                    : VoterMessages.texts(running.voters().voters()))
+                                    : VoterSetCodec.texts(running.voters().voters()))
                     .build());
         }
     }
@@ -225,23 +225,23 @@ public final class ControllerNode implements AutoCloseable {
                     + " is ready to vote but is not a voter; to make it one: lograft metadata add-voter " + self;
         }
         return isStalled
-                ? "the metadata log of voter " + self + " is stalled. " + QuorumFormation.replacement(self)
+                ? "the metadata log of voter " + self + " is stalled. " + QuorumFormation.replacementAdvice(self)
                 : "";
     }
 
     /** Why this broker cannot use the vote that the quorum counts on; empty if it can, or has none. */
     public String unusableVote() {
-        return heard.addresses().stream().anyMatch(voter -> voter.broker().equals(self)) ? note() : "";
+        return announced.addresses().stream().anyMatch(voter -> voter.broker().equals(self)) ? note() : "";
     }
 
     /** Returns why the quorum cannot form yet, or an empty string if nothing blocks it or it has formed. */
-    public String missing() {
-        return missing;
+    public String formationBlockedReason() {
+        return formationBlockedReason;
     }
 
-    /** Returns what {@link #missing} describes, for programs. */
+    /** Returns what {@link #formationBlockedReason} describes, for programs. */
     public Set<StartupWait> startupWaits() {
-        return missing.isEmpty() ? Set.of() : waits;
+        return formationBlockedReason.isEmpty() ? Set.of() : waits;
     }
 
     /**
@@ -249,8 +249,8 @@ public final class ControllerNode implements AutoCloseable {
      *
      * @param committedIndex of the newest metadata that the controller has told this broker of
      */
-    public String obstacle(long committedIndex) {
-        VoterStart start = voterStart;
+    public String blockedReason(long committedIndex) {
+        VoterReadinessChecker start = voterReadiness;
         if (start == null) {
             return "";
         }
@@ -278,13 +278,15 @@ public final class ControllerNode implements AutoCloseable {
     /** Starts the node. A broker without metadata first searches the bootstrap addresses for a running cluster. */
     public void start(Bootstrap bootstrap) throws IOException {
         startVoter(bootstrap);
-        if (!config.isNamed() && voterStart == null && !bootstrap.places().isEmpty()) {
+        if (!config.isConfiguredVoter()
+                && voterReadiness == null
+                && !bootstrap.addresses().isEmpty()) {
             starter.execute(() -> findsCluster(bootstrap));
         }
     }
 
     private void startVoter(Bootstrap bootstrap) throws IOException {
-        if (config.isNamed()) {
+        if (config.isConfiguredVoter()) {
             directory = QuorumDirectory.open(config.dir(), self);
         } else if (QuorumDirectory.isPresent(config.dir())) {
             try {
@@ -298,17 +300,18 @@ public final class ControllerNode implements AutoCloseable {
             return;
         }
         if (directory.loss().isPresent()) {
-            stayOutside(directory.loss().get() + ". " + QuorumFormation.replacement(self));
+            continueAsNonVoter(directory.loss().get() + ". " + QuorumFormation.replacementAdvice(self));
         } else if (directory.isRemoved()) {
-            stayOutside(wasRemoved());
-        } else if (config.isNamed() || directory.formation().isPresent()) {
-            voterStart = new VoterStart(self, directory.formation().isEmpty());
+            continueAsNonVoter(wasRemoved());
+        } else if (config.isConfiguredVoter() || directory.formation().isPresent()) {
+            voterReadiness =
+                    new VoterReadinessChecker(self, directory.formation().isEmpty());
             starter.execute(() -> {
-                if (directory.formation().isPresent() || bootstrap.places().isEmpty() || !findsCluster(bootstrap)) {
+                if (directory.formation().isPresent() || bootstrap.addresses().isEmpty() || !findsCluster(bootstrap)) {
                     startQuorum();
                 } else if (!isClosed) {
-                    stayOutside("its metadata directory is new, and its cluster runs already. "
-                            + QuorumFormation.replacement(self));
+                    continueAsNonVoter("its metadata directory is new, and its cluster runs already. "
+                            + QuorumFormation.replacementAdvice(self));
                 }
             });
         }
@@ -319,45 +322,48 @@ public final class ControllerNode implements AutoCloseable {
                 + self;
     }
 
-    private void stayOutside(String reason) {
+    private void continueAsNonVoter(String reason) {
         note = reason;
-        missing = "";
-        voterStart = null;
+        formationBlockedReason = "";
+        voterReadiness = null;
         LOG.warn("broker {} does not vote in the metadata quorum: {}", self, reason);
     }
 
     /** False if this broker is to found the cluster. True once the cluster is found, or this broker stops. */
     private boolean findsCluster(Bootstrap bootstrap) {
-        ClusterSearch search =
-                new ClusterSearch(config.self(), bootstrap.places(), new ClusterSearch.OverNetwork(transport, self));
+        BootstrapClusterFinder search = new BootstrapClusterFinder(
+                config.self(), bootstrap.addresses(), new BootstrapClusterFinder.OverNetwork(transport, self));
         // A broker whose logs belong to a cluster would be refused by any that it founded.
-        boolean mayFound = config.isNamed() && facts.identity().getClusterId().isEmpty();
-        while (!isClosed && heard.voters().isEmpty()) {
-            ClusterSearch.Finding finding = search.look();
-            if (finding instanceof ClusterSearch.Finding.Found cluster) {
+        boolean mayFound =
+                config.isConfiguredVoter() && facts.identity().getClusterId().isEmpty();
+        while (!isClosed && announced.voters().isEmpty()) {
+            BootstrapClusterFinder.Result result = search.search();
+            if (result instanceof BootstrapClusterFinder.Result.Found cluster) {
                 found = cluster.voters();
                 break;
             }
-            boolean isAlone = finding instanceof ClusterSearch.Finding.None;
-            if (mayFound && (finding instanceof ClusterSearch.Finding.Fresh || (isAlone && bootstrap.foundsAlone()))) {
+            boolean isAlone = result instanceof BootstrapClusterFinder.Result.None;
+            if (mayFound
+                    && (result instanceof BootstrapClusterFinder.Result.Fresh
+                            || (isAlone && bootstrap.foundsAlone()))) {
                 LOG.warn(
                         "no cluster runs at the addresses of metadata.bootstrap.servers, so broker {} founds a new one",
                         self);
                 return false;
             }
-            if (config.isNamed()) {
-                waitsFor(finding);
+            if (config.isConfiguredVoter()) {
+                waitsFor(result);
             }
             LockSupport.parkNanos(SEARCH_PAUSE.toNanos());
         }
         return true;
     }
 
-    private void waitsFor(ClusterSearch.Finding finding) {
-        boolean isAlone = !(finding instanceof ClusterSearch.Finding.Unsure)
+    private void waitsFor(BootstrapClusterFinder.Result result) {
+        boolean isAlone = !(result instanceof BootstrapClusterFinder.Result.Unsure)
                 && facts.identity().getClusterId().isEmpty();
         waits = isAlone ? Set.of(StartupWait.SECOND_BROKER) : Set.of();
-        String reason = finding instanceof ClusterSearch.Finding.Unsure silent
+        String reason = result instanceof BootstrapClusterFinder.Result.Unsure silent
                 ? "a cluster may run at " + silent.addresses() + "; waiting for its voters, so as not to found a second"
                         + " one. If a broker there has its own gRPC port, write its address as HOST:PORT/GRPC_PORT"
                 : isAlone
@@ -365,9 +371,9 @@ public final class ControllerNode implements AutoCloseable {
                                 + ", to learn whether the cluster exists already. To create a new cluster with this"
                                 + " broker alone, set metadata.bootstrap.alone=true"
                         : "the logs belong to a cluster, but the metadata directory is new; waiting for its other brokers";
-        if (!reason.equals(missing)) {
+        if (!reason.equals(formationBlockedReason)) {
             LOG.warn("{}", reason);
-            missing = reason;
+            formationBlockedReason = reason;
         }
     }
 
@@ -376,13 +382,14 @@ public final class ControllerNode implements AutoCloseable {
             Optional<List<Voter>> formation = directory.formation();
             if (formation.isEmpty()) {
                 waits = Set.of(StartupWait.ALL_VOTERS);
-                switch (new FormationRound(config, directory, transport, () -> isClosed, reason -> missing = reason)
+                switch (new QuorumFormationPoller(
+                                config, directory, transport, () -> isClosed, reason -> formationBlockedReason = reason)
                         .run()) {
                     case QuorumFormation.Outcome.Formed formed -> {
                         formation = Optional.of(formed.voters());
                         runtime.founded();
                     }
-                    case QuorumFormation.Outcome.Outside outside -> stayOutside(outside.reason());
+                    case QuorumFormation.Outcome.Outside outside -> continueAsNonVoter(outside.reason());
                     case QuorumFormation.Outcome.Waiting closed -> {}
                 }
             }
@@ -397,7 +404,7 @@ public final class ControllerNode implements AutoCloseable {
 
     private void run(List<Voter> formation) throws IOException {
         LOG.info("the metadata quorum was formed of {}", formation);
-        missing = "";
+        formationBlockedReason = "";
         MetadataQuorum started = MetadataQuorum.start(
                 config, directory, formation, new MetadataQuorum.Listeners(runtime, new Leadership(), fatal));
         runtime.quorumStarted(new RatisQuorum(started));
@@ -406,11 +413,11 @@ public final class ControllerNode implements AutoCloseable {
         note = "";
         loop.execute(() -> announcer.quorumStarted(started));
         // The session may have heard before this voter ran that it was removed while it was away.
-        leaveIfRemoved(heard);
+        leaveIfRemoved(announced);
     }
 
     /** Forwards Ratis's leadership and membership events to the loop. */
-    private final class Leadership implements LeadershipListener {
+    private final class Leadership implements RaftLeadershipListener {
         @Override
         public void becameController(long term) {
             runtime.becameController(term);
@@ -443,7 +450,7 @@ public final class ControllerNode implements AutoCloseable {
 
     /** Handles the controller's announcement of the voters, and of those that are stalled. Any thread. */
     public void votersAnnounced(VoterSet voters, Set<BrokerId> stalled) {
-        heard = voters;
+        announced = voters;
         isStalled = stalled.contains(self);
         loop.execute(() -> announcer.stalledAnnounced(stalled));
         leaveIfRemoved(voters);
@@ -466,8 +473,8 @@ public final class ControllerNode implements AutoCloseable {
         }
     }
 
-    private boolean isRemoved(MetadataQuorum running, VoterSet told) {
-        return VoterRules.isRemoved(running.self(), hasVoted || running.isMember(), running.voters(), told);
+    private boolean isRemoved(MetadataQuorum running, VoterSet announcedVoters) {
+        return VoterRules.isRemoved(running.self(), hasVoted || running.isMember(), running.voters(), announcedVoters);
     }
 
     private void leave(MetadataQuorum running) {
@@ -477,7 +484,7 @@ public final class ControllerNode implements AutoCloseable {
         try {
             directory.markRemoved();
             note = wasRemoved();
-            voterStart = null;
+            voterReadiness = null;
             quorum = null;
             loop.execute(announcer::quorumStopped);
             running.close();
@@ -513,11 +520,11 @@ public final class ControllerNode implements AutoCloseable {
     /** A voter that is added right after its removal must leave first, or it would leave once it is a voter again. */
     private void completeRemoval() {
         MetadataQuorum running = quorum;
-        VoterSet told = heard;
-        if (running != null && told.has(running.self())) {
+        VoterSet announcedVoters = announced;
+        if (running != null && announcedVoters.has(running.self())) {
             throw GrpcErrors.exception(ErrorCode.BUSY, "it has not learnt of its removal yet");
         }
-        if (running != null && isRemoved(running, told)) {
+        if (running != null && isRemoved(running, announcedVoters)) {
             leave(running);
         }
     }
@@ -531,7 +538,7 @@ public final class ControllerNode implements AutoCloseable {
                     || opened.isRemoved()
                     || !opened.formation().orElse(formation).equals(formation);
             directory = isUsedUp ? opened.renew() : opened;
-            directory.expect(heard.voters());
+            directory.storeMemberAddresses(announced.voters());
             LOG.info("broker {} is preparing to vote, with directory {}", self, directory.directoryId());
             run(formation);
             running = quorum;
@@ -546,13 +553,13 @@ public final class ControllerNode implements AutoCloseable {
     }
 
     /** Transfers the controller role to another voter, if there is one, before a clean shutdown. */
-    public CompletableFuture<Void> handOver(long timeoutMs) {
+    public CompletableFuture<Void> transferLeadership(long timeoutMs) {
         MetadataQuorum running = quorum;
         if (running == null || !running.isController()) {
             return CompletableFuture.completedFuture(null);
         }
         LOG.info("broker {} hands over as the controller", self);
-        return running.handOver(timeoutMs).thenAccept(isDone -> {
+        return running.transferLeadership(timeoutMs).thenAccept(isDone -> {
             if (!isDone) {
                 LOG.warn("no other voter took over from the controller, broker {}", self);
             }
@@ -566,7 +573,7 @@ public final class ControllerNode implements AutoCloseable {
         MetadataQuorum running = quorum;
         if (running != null) {
             // Ratis' own close has no limit, and the process is to end.
-            TimeLimit.within(CLOSE_MAX, running::close)
+            TimeLimitedRunner.within(CLOSE_MAX, running::close)
                     .ifPresent(why -> LOG.warn("close of the metadata quorum: {}", why));
         }
         loop.close();

@@ -2,14 +2,14 @@ package io.lograft.broker.controller;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.UncleanElection;
-import io.lograft.metadata.ratis.CommittedListener;
+import io.lograft.metadata.ratis.MetadataCommitListener;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
@@ -33,29 +33,29 @@ import org.slf4j.LoggerFactory;
  * decides, and pushes every metadata change to all sessions. Sessions are refused while this voter is not the
  * controller. Owned by: controller loop, except for the listener methods, which only post to it.
  */
-final class ControllerRuntime implements CommittedListener {
+final class ControllerRuntime implements MetadataCommitListener {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerRuntime.class);
     private static final long TICK_MS = 50;
     private static final int UNFENCE_RETRY_MS = 500;
-    private static final long REACH_LOOK_MS = 250;
-    private static final long CLOCKS_LOOK_MS = 1_000;
-    private static final long HAND_OVER_MS = 5_000;
+    private static final long REACHABILITY_CHECK_MS = 250;
+    private static final long CLOCK_CHECK_MS = 1_000;
+    private static final long TRANSFER_TIMEOUT_MS = 5_000;
 
     private final BrokerId self;
     private final EventLoop loop;
     private final ControllerSettings settings;
     private final BrokerProbe probe;
-    private final HeartbeatBarrier heartbeats;
+    private final UnreadHeartbeatBarrier heartbeats;
     private final MetadataQuorumClient commands;
     private final BrokerLiveness liveness;
-    private final ClockSurvey clocks = new ClockSurvey();
-    private final CommandBatches<IsrProposal> proposals;
-    private final CommandBatches<HandOverRequest> handOvers;
-    private final Map<BrokerId, SessionPeer> sessions = new HashMap<>();
-    private final ControllerWaiters waiters;
-    private final ReachWatch reach;
-    private final HealthRuntime health;
-    private final VersionRaiser versions = new VersionRaiser(this);
+    private final BrokerClockSkewDetector clocks = new BrokerClockSkewDetector();
+    private final ControllerCommandBatcher<IsrProposal> proposals;
+    private final ControllerCommandBatcher<HandOverRequest> leadershipTransfers;
+    private final Map<BrokerId, SessionStreamToBroker> sessions = new HashMap<>();
+    private final PendingFindControllerRequests waiters;
+    private final UnreachableControllerDetector reach;
+    private final BrokerHealthRuntime health;
+    private final MetadataVersionUpgrader versions = new MetadataVersionUpgrader(this);
     private volatile NavigableMap<BrokerId, Long> wrongClocks = new TreeMap<>();
     private Supplier<Optional<SessionResponse>> greeting = Optional::empty;
     private volatile Quorum quorum;
@@ -69,7 +69,7 @@ final class ControllerRuntime implements CommittedListener {
             EventLoop loop,
             ControllerSettings settings,
             BrokerProbe probe,
-            HeartbeatBarrier heartbeats,
+            UnreadHeartbeatBarrier heartbeats,
             MetadataQuorumClient commands) {
         this.self = self;
         this.commands = commands;
@@ -78,22 +78,27 @@ final class ControllerRuntime implements CommittedListener {
         this.probe = probe;
         this.heartbeats = heartbeats;
         this.liveness = new BrokerLiveness(settings.liveness());
-        this.proposals = CommandBatches.of(
-                loop, IsrProposal::partition, MetadataCommand.AlterIsr::new, this::submit, SessionPeer::refuseProposal);
-        this.handOvers = CommandBatches.of(
+        this.proposals = ControllerCommandBatcher.of(
+                loop,
+                IsrProposal::partition,
+                MetadataCommand.AlterIsr::new,
+                this::submit,
+                SessionStreamToBroker::refuseProposal);
+        this.leadershipTransfers = ControllerCommandBatcher.of(
                 loop,
                 HandOverRequest::partition,
                 MetadataCommand.HandOverLeadership::new,
                 this::submit,
                 (peer, request, reply) -> LOG.info("refused: {}", reply.message()));
-        this.waiters = new ControllerWaiters(loop);
+        this.waiters = new PendingFindControllerRequests(loop);
         // Twice the time that a broker has to reach a new controller, since all may be late on a busy machine.
-        this.reach = new ReachWatch(settings.liveness().sessionTimeoutMs() * 2);
-        this.health = new HealthRuntime(self, loop, this, settings.liveness().sessionTimeoutMs());
+        this.reach = new UnreachableControllerDetector(settings.liveness().sessionTimeoutMs() * 2);
+        this.health =
+                new BrokerHealthRuntime(self, loop, this, settings.liveness().sessionTimeoutMs());
         loop.scheduleEvery(TICK_MS, this::tick);
-        loop.scheduleEvery(REACH_LOOK_MS, this::handOverIfUnreachable);
-        loop.scheduleEvery(CLOCKS_LOOK_MS, this::compareClocks);
-        new PartitionUpkeep(this, settings).start(loop);
+        loop.scheduleEvery(REACHABILITY_CHECK_MS, this::resignIfUnreachable);
+        loop.scheduleEvery(CLOCK_CHECK_MS, this::compareClocks);
+        new ControllerPartitionMaintenance(this, settings).start(loop);
         versions.start(loop);
     }
 
@@ -117,7 +122,7 @@ final class ControllerRuntime implements CommittedListener {
         greeting = source;
     }
 
-    CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         return commands.submit(command);
     }
 
@@ -170,7 +175,7 @@ final class ControllerRuntime implements CommittedListener {
         }
         SessionResponse.Change.Builder change =
                 SessionResponse.Change.newBuilder().setIndex(index).setPreviousIndex(previousIndex);
-        records.forEach(record -> change.addRecords(SessionPeer.encode(record)));
+        records.forEach(record -> change.addRecords(SessionStreamToBroker.encode(record)));
         SessionResponse message = SessionResponse.newBuilder().setChange(change).build();
         sessions.values().forEach(peer -> peer.sendChange(message, index));
     }
@@ -194,8 +199,8 @@ final class ControllerRuntime implements CommittedListener {
         isController = false;
         LOG.info("broker {} is not the controller any more", self);
         proposals.clear();
-        handOvers.clear();
-        List<SessionPeer> open = List.copyOf(sessions.values());
+        leadershipTransfers.clear();
+        List<SessionStreamToBroker> open = List.copyOf(sessions.values());
         sessions.clear();
         open.forEach(
                 peer -> peer.close(ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller any more"));
@@ -204,9 +209,9 @@ final class ControllerRuntime implements CommittedListener {
     private void tick() {
         if (isController) {
             liveness.suspect()
-                    .filter(this::hasVoterAnswered)
+                    .filter(this::hasVoterResponded)
                     .ifPresent(former ->
-                            liveness.voterAnswered(former, loop.clock().nowMs()));
+                            liveness.voterResponded(former, loop.clock().nowMs()));
             if (liveness.nextDeadlineMs() <= loop.clock().nowMs()) {
                 heartbeats.afterAllArrived(this::fenceOverdue);
             }
@@ -221,13 +226,13 @@ final class ControllerRuntime implements CommittedListener {
         }
     }
 
-    private boolean hasVoterAnswered(BrokerId broker) {
+    private boolean hasVoterResponded(BrokerId broker) {
         Quorum voting = quorum;
         return voting != null
                 && voting.isController()
                 && voting.status()
                         .of(broker)
-                        .filter(QuorumStatus.VoterStatus::answers)
+                        .filter(QuorumStatus.VoterStatus::isResponsive)
                         .isPresent();
     }
 
@@ -240,8 +245,9 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     private void compareClocks() {
-        NavigableMap<BrokerId, Long> now =
-                isController ? clocks.wrong(loop.clock().wallMs(), loop.clock().nowMs()) : new TreeMap<>();
+        NavigableMap<BrokerId, Long> now = isController
+                ? clocks.skewedBrokers(loop.clock().wallMs(), loop.clock().nowMs())
+                : new TreeMap<>();
         if (!now.keySet().equals(wrongClocks.keySet())) {
             now.forEach((broker, aheadMs) -> LOG.warn(
                     "the clock of broker {} is {} s {} the clocks of most brokers",
@@ -255,14 +261,14 @@ final class ControllerRuntime implements CommittedListener {
     private void fenceOverdue(long heardUntilMs) {
         if (isController) {
             List<LivenessEffect> effects = new ArrayList<>();
-            liveness.wasDeaf(heardUntilMs, loop.clock().nowMs());
+            liveness.controllerStalled(heardUntilMs, loop.clock().nowMs());
             liveness.tick(heardUntilMs, effects);
             execute(effects);
         }
     }
 
     /** Transfers the controller role if other voters respond, but no broker reaches this controller. */
-    private void handOverIfUnreachable() {
+    private void resignIfUnreachable() {
         Quorum voting = quorum;
         boolean isLeading = isController && voting != null;
         boolean isReached =
@@ -282,7 +288,7 @@ final class ControllerRuntime implements CommittedListener {
                     heartbeats.isHeldUp()
                             ? "a network thread of this broker is blocked, so check its disks"
                             : "check listeners and advertised.address of this broker");
-            var unused = voting.handOver(HAND_OVER_MS);
+            var unused = voting.transferLeadership(TRANSFER_TIMEOUT_MS);
         }
     }
 
@@ -290,12 +296,12 @@ final class ControllerRuntime implements CommittedListener {
     void resign(String reason) {
         Quorum voting = quorum;
         if (voting != null) {
-            var unused = voting.handOver(HAND_OVER_MS);
+            var unused = voting.transferLeadership(TRANSFER_TIMEOUT_MS);
             LOG.warn("handing over as the controller: {}", reason);
         }
     }
 
-    HealthRuntime health() {
+    BrokerHealthRuntime health() {
         return health;
     }
 
@@ -307,18 +313,18 @@ final class ControllerRuntime implements CommittedListener {
                     submitOrWarn(new MetadataCommand.FenceBrokers(fence.brokers()));
                 }
                 case LivenessEffect.Probe wanted ->
-                    probe.ask(wanted.broker().id(), finding -> probed(wanted.broker(), finding));
+                    probe.probe(wanted.broker().id(), result -> probed(wanted.broker(), result));
             }
         }
     }
 
-    private void probed(BrokerRef broker, BrokerProbe.Finding finding) {
+    private void probed(BrokerRef broker, BrokerProbe.Result result) {
         long nowMs = loop.clock().nowMs();
-        switch (finding) {
-            case BrokerProbe.Finding.Answered answered ->
-                liveness.answered(broker, answered.response().getBrokerEpoch(), nowMs);
-            case BrokerProbe.Finding.NobodyListens nobody -> liveness.absent(broker, nowMs);
-            case BrokerProbe.Finding.Silence silence -> loop.schedule(TICK_MS, () -> probeAgain(broker));
+        switch (result) {
+            case BrokerProbe.Result.Responded responded ->
+                liveness.probeSucceeded(broker, responded.response().getBrokerEpoch(), nowMs);
+            case BrokerProbe.Result.ConnectionRefused nobody -> liveness.probeRefused(broker, nowMs);
+            case BrokerProbe.Result.NoResponse noResponse -> loop.schedule(TICK_MS, () -> probeAgain(broker));
         }
         tick();
     }
@@ -326,16 +332,16 @@ final class ControllerRuntime implements CommittedListener {
     private void probeAgain(BrokerRef broker) {
         if (isController) {
             List<LivenessEffect> effects = new ArrayList<>();
-            liveness.unanswered(broker, effects);
+            liveness.probeTimedOut(broker, effects);
             execute(effects);
         }
     }
 
     /** Raises the metadata version, or says why that is not possible. */
-    CompletableFuture<CommandReply> upgrade(int version) {
+    CompletableFuture<MetadataCommandReply> upgrade(int version) {
         if (!isController) {
-            return CompletableFuture.completedFuture(
-                    CommandReply.refused(ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller"));
+            return CompletableFuture.completedFuture(MetadataCommandReply.refused(
+                    ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller"));
         }
         return versions.raise(version);
     }
@@ -356,16 +362,16 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     /** Runs the callback once this broker is the controller, or when the wait times out. */
-    void whenController(long waitMs, Runnable answer) {
+    void whenController(long waitMs, Runnable respond) {
         if (isController) {
-            answer.run();
+            respond.run();
         } else {
-            waiters.add(waitMs, answer);
+            waiters.add(waitMs, respond);
         }
     }
 
     /** Sends to all sessions. */
-    void tellAll(SessionResponse message) {
+    void broadcast(SessionResponse message) {
         sessions.values().forEach(peer -> peer.send(message));
     }
 
@@ -389,11 +395,11 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     /** Joins a stream to a registration that the image has, new or resumed. */
-    void open(SessionPeer peer, BrokerRef ref, boolean isResumed, long knownIndex) {
+    void open(SessionStreamToBroker peer, BrokerRef ref, boolean isResumed, long knownIndex) {
         if (peer.isClosed()) {
             return;
         }
-        SessionPeer old = sessions.put(ref.id(), peer);
+        SessionStreamToBroker old = sessions.put(ref.id(), peer);
         if (old != null && old != peer) {
             old.close(
                     old.ref().equals(ref) ? ErrorCode.UNAVAILABLE : ErrorCode.STALE_BROKER_EPOCH,
@@ -416,12 +422,12 @@ final class ControllerRuntime implements CommittedListener {
         versions.raiseOrOffer();
     }
 
-    void messageReceived(SessionPeer peer) {
+    void messageReceived(SessionStreamToBroker peer) {
         liveness.messageReceived(peer.ref(), loop.clock().nowMs());
     }
 
     /** Responds to a heartbeat. {@code brokerWallMs} is the broker's wall-clock time, or 0 if it sent none. */
-    void heartbeat(SessionPeer peer, long brokerWallMs) {
+    void heartbeat(SessionStreamToBroker peer, long brokerWallMs) {
         long nowMs = loop.clock().nowMs();
         clocks.record(peer.ref().id(), brokerWallMs, nowMs);
         peer.send(SessionResponse.newBuilder()
@@ -432,20 +438,20 @@ final class ControllerRuntime implements CommittedListener {
                 .build());
     }
 
-    void propose(SessionPeer peer, MetadataCommand.AlterIsr command) {
+    void propose(SessionStreamToBroker peer, MetadataCommand.AlterIsr command) {
         proposals.add(peer, command.proposals());
     }
 
     /** Queues a broker's requests to transfer partition leaderships. Requests in another broker's name are dropped. */
-    void handOver(SessionPeer peer, MetadataCommand.HandOverLeadership command) {
+    void requestLeadershipTransfer(SessionStreamToBroker peer, MetadataCommand.HandOverLeadership command) {
         List<HandOverRequest> own = command.requests().stream()
                 .filter(request -> request.leader().equals(peer.ref()))
                 .toList();
         LOG.info("broker {} asks that others lead {} of its partitions", peer.ref(), own.size());
-        handOvers.add(peer, own);
+        leadershipTransfers.add(peer, own);
     }
 
-    void unfence(SessionPeer peer, MetadataCommand.UnfenceBroker command) {
+    void unfence(SessionStreamToBroker peer, MetadataCommand.UnfenceBroker command) {
         long delayMs = liveness.unfenceDelayMs(peer.ref().id(), loop.clock().nowMs());
         if (delayMs > 0) {
             refuseUnfence(peer, ErrorCode.BUSY, "it has reconnected too often recently", (int) delayMs);
@@ -459,7 +465,7 @@ final class ControllerRuntime implements CommittedListener {
                 }));
     }
 
-    private static void refuseUnfence(SessionPeer peer, ErrorCode error, String message, int retryAfterMs) {
+    private static void refuseUnfence(SessionStreamToBroker peer, ErrorCode error, String message, int retryAfterMs) {
         peer.send(SessionResponse.newBuilder()
                 .setUnfenceRefused(SessionResponse.UnfenceRefused.newBuilder()
                         .setFailure(ErrorCodes.failure(error, message))
@@ -467,13 +473,13 @@ final class ControllerRuntime implements CommittedListener {
                 .build());
     }
 
-    void drain(SessionPeer peer) {
+    void drain(SessionStreamToBroker peer) {
         LOG.info("broker {} is about to stop", peer.ref());
         submitOrWarn(new MetadataCommand.DrainBroker(peer.ref()));
     }
 
     /** A session's stream is gone. */
-    void broke(SessionPeer peer) {
+    void streamBroke(SessionStreamToBroker peer) {
         peer.ended();
         if (peer.ref() == null || !sessions.remove(peer.ref().id(), peer)) {
             return;
@@ -481,7 +487,7 @@ final class ControllerRuntime implements CommittedListener {
         if (isController) {
             LOG.info("the session of broker {} broke", peer.ref());
             List<LivenessEffect> effects = new ArrayList<>();
-            liveness.broke(peer.ref(), loop.clock().nowMs(), effects);
+            liveness.streamBroke(peer.ref(), loop.clock().nowMs(), effects);
             execute(effects);
         }
     }

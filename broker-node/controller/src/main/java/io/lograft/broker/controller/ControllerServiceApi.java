@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.ReplyCodec;
+import io.lograft.broker.transport.GrpcUnaryResponder;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -41,8 +41,8 @@ import java.util.concurrent.CompletableFuture;
 final class ControllerServiceApi extends ControllerServiceGrpc.ControllerServiceImplBase {
 
     /** The service's view of its broker, and of that broker's part in the quorum. */
-    interface NodeFacts {
-        BrokerFacts broker();
+    interface NodeInfo {
+        LocalBrokerInfo broker();
 
         Optional<? extends Quorum> quorum();
 
@@ -59,11 +59,15 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
     private final BrokerId self;
     private final EventLoop loop;
     private final ControllerRuntime runtime;
-    private final Registrations registrations;
-    private final NodeFacts node;
+    private final BrokerSessionRegistrar registrations;
+    private final NodeInfo node;
 
     ControllerServiceApi(
-            BrokerId self, EventLoop loop, ControllerRuntime runtime, Registrations registrations, NodeFacts node) {
+            BrokerId self,
+            EventLoop loop,
+            ControllerRuntime runtime,
+            BrokerSessionRegistrar registrations,
+            NodeInfo node) {
         this.self = self;
         this.loop = loop;
         this.runtime = runtime;
@@ -78,11 +82,11 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
     /** Callbacks of one stream; they only send to the loop. */
     private final class Session implements StreamObserver<SessionRequest> {
-        private final SessionPeer peer;
+        private final SessionStreamToBroker peer;
 
         private Session(ServerCallStreamObserver<SessionResponse> observer) {
-            peer = new SessionPeer(observer);
-            observer.setOnCancelHandler(() -> loop.execute(() -> runtime.broke(peer)));
+            peer = new SessionStreamToBroker(observer);
+            observer.setOnCancelHandler(() -> loop.execute(() -> runtime.streamBroke(peer)));
         }
 
         @Override
@@ -127,14 +131,15 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
                 case UNFENCE -> runtime.unfence(peer, (MetadataCommand.UnfenceBroker) decode(request.getUnfence()));
                 case DRAIN -> runtime.drain(peer);
                 case HAND_OVER ->
-                    runtime.handOver(peer, (MetadataCommand.HandOverLeadership) decode(request.getHandOver()));
+                    runtime.requestLeadershipTransfer(
+                            peer, (MetadataCommand.HandOverLeadership) decode(request.getHandOver()));
                 case REGISTER, MESSAGE_NOT_SET -> {}
             }
         }
 
         @Override
         public void onError(Throwable failure) {
-            loop.execute(() -> runtime.broke(peer));
+            loop.execute(() -> runtime.streamBroke(peer));
         }
 
         @Override
@@ -142,13 +147,13 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             loop.execute(() -> {
                 // The order matters: the second call marks the stream as closed, after which no status is sent.
                 peer.close(ErrorCode.UNAVAILABLE, "the broker ended the session");
-                runtime.broke(peer);
+                runtime.streamBroke(peer);
             });
         }
     }
 
     private static MetadataCommand decode(ByteString bytes) {
-        return CommandCodec.fromBytes(bytes.toByteArray());
+        return MetadataCommandCodec.fromBytes(bytes.toByteArray());
     }
 
     @Override
@@ -161,17 +166,17 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         try {
             command = decode(request.getCommand());
         } catch (UnknownMetadataException unknown) {
-            Responder.refuse(response, ErrorCode.UNSUPPORTED_VERSION, unknown.getMessage());
+            GrpcUnaryResponder.refuse(response, ErrorCode.UNSUPPORTED_VERSION, unknown.getMessage());
             return;
         }
         if (!isOpenToAll(command)) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     response, ErrorCode.INVALID_REQUEST, "only its own session may ask for a broker: " + command);
             return;
         }
         int version = voting.get().image().metadataVersion();
         if (command.neededVersion() > version) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     response,
                     ErrorCode.UNSUPPORTED_VERSION,
                     "not all voters know this yet: the cluster's metadata version is " + version + ", needed is "
@@ -180,10 +185,10 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             return;
         }
         carryOut(command, voting.get()).thenAccept(reply -> {
-            Responder.answer(
+            GrpcUnaryResponder.respond(
                     response,
                     SubmitResponse.newBuilder()
-                            .setReply(ByteString.copyFrom(ReplyCodec.toBytes(reply)))
+                            .setReply(ByteString.copyFrom(MetadataReplyCodec.toBytes(reply)))
                             .setIndex(voting.get().image().index())
                             .build());
         });
@@ -193,7 +198,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
      * Executes a command. Some need what only the controller knows: the versions of all brokers, or whether voters
      * accept a timestamp.
      */
-    private CompletableFuture<CommandReply> carryOut(MetadataCommand command, Quorum quorum) {
+    private CompletableFuture<MetadataCommandReply> carryOut(MetadataCommand command, Quorum quorum) {
         long timeMs =
                 quorum.image().supports(Feature.TOPIC_GROWTH) ? loop.clock().wallMs() : 0;
         return switch (command) {
@@ -205,9 +210,9 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
     private static MetadataCommand withTime(MetadataCommand command, long timeMs) {
         return switch (command) {
-            case MetadataCommand.AddPartitions add -> add.at(timeMs);
+            case MetadataCommand.AddPartitions add -> add.withTime(timeMs);
             case MetadataCommand.PlacePartitions place ->
-                new MetadataCommand.PlacePartitions(place.partitions().at(timeMs), place.replicas());
+                new MetadataCommand.PlacePartitions(place.partitions().withTime(timeMs), place.replicas());
             case MetadataCommand.ChangeTopics several ->
                 new MetadataCommand.ChangeTopics(several.changes().stream()
                         .map(change -> withTime(change, timeMs))
@@ -273,13 +278,13 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         }
         voting.get().barrier().whenComplete((index, failure) -> {
             if (failure != null) {
-                Responder.refuse(
+                GrpcUnaryResponder.refuse(
                         response,
                         ErrorCode.CONTROLLER_UNAVAILABLE,
                         "no majority confirmed an index: " + failure.getMessage());
                 return;
             }
-            Responder.answer(
+            GrpcUnaryResponder.respond(
                     response, BarrierResponse.newBuilder().setIndex(index).build());
         });
     }
@@ -291,12 +296,12 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
     private Optional<? extends Quorum> serving(String clusterId, StreamObserver<?> response) {
         Optional<? extends Quorum> voting = node.quorum().filter(Quorum::isController);
         if (voting.isEmpty()) {
-            Responder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
+            GrpcUnaryResponder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
             return voting;
         }
         String own = voting.get().image().clusterId();
         if (!clusterId.isEmpty() && !clusterId.equals(own)) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     response,
                     ErrorCode.CLUSTER_ID_MISMATCH,
                     "the caller belongs to cluster " + clusterId + ", this is " + own);
@@ -311,30 +316,30 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         boolean isWaiting = !isController
                 && request.getWaitMs() > 0
                 && node.mayBecomeController()
-                && loop.tryExecute(() -> runtime.whenController(request.getWaitMs(), () -> answer(response)));
+                && loop.tryExecute(() -> runtime.whenController(request.getWaitMs(), () -> respond(response)));
         if (!isWaiting) {
-            answer(response);
+            respond(response);
         }
     }
 
-    private void answer(StreamObserver<FindControllerResponse> response) {
-        FindControllerResponse.Builder answer = FindControllerResponse.newBuilder()
+    private void respond(StreamObserver<FindControllerResponse> response) {
+        FindControllerResponse.Builder message = FindControllerResponse.newBuilder()
                 .setBrokerId(self.value())
                 .setControllerId(-1)
-                .setVoters(VoterMessages.of(node.voters(), List.of()));
+                .setVoters(VoterSetCodec.of(node.voters(), List.of()));
         node.quorum().ifPresent(voting -> {
             Optional<BrokerId> leader =
                     voting.isController() ? Optional.of(self) : voting.leader().filter(id -> !id.equals(self));
-            leader.ifPresent(id -> answer.setControllerId(id.value()));
+            leader.ifPresent(id -> message.setControllerId(id.value()));
             // By its registration, as what the quorum knows of its members' addresses may be older.
             leader.flatMap(voting.image()::broker)
-                    .ifPresent(broker -> answer.setController(BrokerEndpoint.newBuilder()
+                    .ifPresent(broker -> message.setController(BrokerEndpoint.newBuilder()
                             .setBrokerId(broker.id().value())
                             .setHost(broker.address().host())
                             .setPort(broker.address().port())));
-            answer.setClusterId(voting.image().clusterId());
+            message.setClusterId(voting.image().clusterId());
         });
-        Responder.answer(response, answer.build());
+        GrpcUnaryResponder.respond(response, message.build());
     }
 
     @Override
@@ -342,17 +347,17 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         CompletableFuture<Void> reached = node.broker().whenCaughtUp(request.getIndex());
         ((ServerCallStreamObserver<AwaitMetadataResponse>) response).setOnCancelHandler(() -> reached.cancel(false));
         reached.thenRun(() -> {
-            Responder.answer(response, AwaitMetadataResponse.getDefaultInstance());
+            GrpcUnaryResponder.respond(response, AwaitMetadataResponse.getDefaultInstance());
         });
     }
 
     @Override
     public void probe(ProbeRequest request, StreamObserver<ProbeResponse> response) {
-        Responder.answer(response, node.broker().identity());
+        GrpcUnaryResponder.respond(response, node.broker().identity());
     }
 
     @Override
     public void describeVoter(DescribeVoterRequest request, StreamObserver<DescribeVoterResponse> response) {
-        Responder.answer(response, node.describeVoter().orElse(DescribeVoterResponse.getDefaultInstance()));
+        GrpcUnaryResponder.respond(response, node.describeVoter().orElse(DescribeVoterResponse.getDefaultInstance()));
     }
 }

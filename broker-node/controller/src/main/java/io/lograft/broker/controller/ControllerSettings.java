@@ -7,10 +7,10 @@ package io.lograft.broker.controller;
  * @param probeTimeoutMs how long a probe may take
  * @param leaderReturn when leaderships return to their preferred replicas
  */
-public record ControllerSettings(LivenessSettings liveness, long probeTimeoutMs, LeaderReturnSettings leaderReturn) {
+public record ControllerSettings(LivenessSettings liveness, long probeTimeoutMs, PreferredLeaderSettings leaderReturn) {
 
     /** Creates settings with the default probe timeout. */
-    public static ControllerSettings of(LivenessSettings liveness, LeaderReturnSettings leaderReturn) {
+    public static ControllerSettings of(LivenessSettings liveness, PreferredLeaderSettings leaderReturn) {
         return new ControllerSettings(liveness, 250, leaderReturn);
     }
 }

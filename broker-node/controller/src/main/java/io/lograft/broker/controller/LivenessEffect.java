@@ -14,8 +14,8 @@ public sealed interface LivenessEffect {
     }
 
     /**
-     * Probe the broker's port for its broker epoch. Report a response to {@link BrokerLiveness#answered}, and a closed
-     * port to {@link BrokerLiveness#absent}.
+     * Probe the broker's port for its broker epoch. Report a response to {@link BrokerLiveness#probeSucceeded}, and a
+     * closed port to {@link BrokerLiveness#probeRefused}.
      */
     record Probe(BrokerRef broker) implements LivenessEffect {}
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -23,7 +23,7 @@ public interface Quorum {
 
     ClusterImage image();
 
-    CompletableFuture<CommandReply> submit(MetadataCommand command);
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command);
 
     CompletableFuture<Long> barrier();
 
@@ -33,9 +33,9 @@ public interface Quorum {
 
     QuorumStatus status();
 
-    CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs);
+    CompletableFuture<MetadataCommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs);
 
-    CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs);
+    CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs);
 
-    CompletableFuture<Boolean> handOver(long timeoutMs);
+    CompletableFuture<Boolean> transferLeadership(long timeoutMs);
 }

@@ -2,8 +2,8 @@ package io.lograft.broker.controller;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.transport.GrpcUnaryResponder;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.ratis.QuorumFormation;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.model.BrokerId;
@@ -36,7 +36,7 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
     private final BrokerId self;
     private final EventLoop loop;
     private final VoterChanges changes;
-    private final VoterAnnouncer care;
+    private final VoterStatusAnnouncer announcer;
     private final Supplier<Optional<? extends Quorum>> quorum;
     private final VoterPreparation preparation;
 
@@ -44,13 +44,13 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
             BrokerId self,
             EventLoop loop,
             VoterChanges changes,
-            VoterAnnouncer care,
+            VoterStatusAnnouncer announcer,
             Supplier<Optional<? extends Quorum>> quorum,
             VoterPreparation preparation) {
         this.self = self;
         this.loop = loop;
         this.changes = changes;
-        this.care = care;
+        this.announcer = announcer;
         this.quorum = quorum;
         this.preparation = preparation;
     }
@@ -60,32 +60,32 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         // Only the id of a transfer may be negative, for any other voter.
         int named = Math.min(Math.min(request.getAdd(), request.getRemove()), request.getInPlaceOf());
         if (named < 0) {
-            Responder.refuse(response, ErrorCode.INVALID_REQUEST, "no broker has the id " + named);
+            GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, "no broker has the id " + named);
             return;
         }
         Optional<? extends Quorum> voting = quorum.get().filter(Quorum::isController);
         if (voting.isEmpty()) {
-            Responder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
+            GrpcUnaryResponder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
             return;
         }
         String own = voting.get().image().clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(own)) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     response,
                     ErrorCode.CLUSTER_ID_MISMATCH,
                     "the caller belongs to cluster " + request.getClusterId() + ", this is " + own);
             return;
         }
         boolean isAccepted =
-                loop.tryExecute(() -> start(voting.get(), request, reply -> answer(voting.get(), reply, response)));
+                loop.tryExecute(() -> start(voting.get(), request, reply -> respond(voting.get(), reply, response)));
         if (!isAccepted) {
-            Responder.refuse(response, ErrorCode.BUSY, "the controller is overloaded");
+            GrpcUnaryResponder.refuse(response, ErrorCode.BUSY, "the controller is overloaded");
         }
     }
 
-    private void start(Quorum voting, ChangeVotersRequest request, Consumer<CommandReply> done) {
+    private void start(Quorum voting, ChangeVotersRequest request, Consumer<MetadataCommandReply> done) {
         long timeoutMs = Math.max(1, request.getTimeoutMs());
-        Consumer<CommandReply> changed =
+        Consumer<MetadataCommandReply> changed =
                 request.getIsRepeated() ? reply -> done.accept(VoterRules.ofRepeatedChange(reply)) : done;
         switch (request.getChangeCase()) {
             case ADD -> {
@@ -104,19 +104,19 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
                 changes.transfer(voting, to, timeoutMs, done);
             }
             case CHANGE_NOT_SET ->
-                done.accept(CommandReply.refused(ErrorCode.INVALID_REQUEST, "the request names no change"));
+                done.accept(MetadataCommandReply.refused(ErrorCode.INVALID_REQUEST, "the request names no change"));
         }
     }
 
-    private void answer(Quorum voting, CommandReply reply, StreamObserver<ChangeVotersResponse> response) {
+    private void respond(Quorum voting, MetadataCommandReply reply, StreamObserver<ChangeVotersResponse> response) {
         if (!reply.isOk()) {
-            Responder.refuse(response, reply.error(), reply.message());
+            GrpcUnaryResponder.refuse(response, reply.error(), reply.message());
             return;
         }
-        Responder.answer(
+        GrpcUnaryResponder.respond(
                 response,
                 ChangeVotersResponse.newBuilder()
-                        .setVoters(VoterMessages.of(voting.voters(), care.stalled()))
+                        .setVoters(VoterSetCodec.of(voting.voters(), announcer.stalled()))
                         .setControllerId(voting.leader().map(BrokerId::value).orElse(-1))
                         .build());
     }
@@ -127,16 +127,16 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         try {
             formation = QuorumFormation.parse(request.getFormationList());
         } catch (IllegalArgumentException malformed) {
-            Responder.refuse(response, ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
+            GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
             return;
         }
         preparation.prepare(formation).whenComplete((voter, failure) -> {
             if (failure != null) {
                 RemoteError error = GrpcErrors.of(failure);
-                Responder.refuse(response, error.code(), error.message());
+                GrpcUnaryResponder.refuse(response, error.code(), error.message());
                 return;
             }
-            Responder.answer(
+            GrpcUnaryResponder.respond(
                     response,
                     PrepareVoterResponse.newBuilder().setSelf(voter.toString()).build());
         });

@@ -1,7 +1,7 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -30,7 +30,7 @@ record RatisQuorum(MetadataQuorum quorum) implements Quorum {
     }
 
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         return quorum.submit(command);
     }
 
@@ -55,17 +55,17 @@ record RatisQuorum(MetadataQuorum quorum) implements Quorum {
     }
 
     @Override
-    public CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         return quorum.setVoters(present, wanted, timeoutMs);
     }
 
     @Override
-    public CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs) {
         return quorum.transferTo(voter, timeoutMs);
     }
 
     @Override
-    public CompletableFuture<Boolean> handOver(long timeoutMs) {
-        return quorum.handOver(timeoutMs);
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
+        return quorum.transferLeadership(timeoutMs);
     }
 }

@@ -3,7 +3,7 @@ package io.lograft.broker.controller;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
@@ -35,13 +35,13 @@ import org.slf4j.LoggerFactory;
 final class VoterChanges {
     private static final Logger LOG = LoggerFactory.getLogger(VoterChanges.class);
     private static final long PREPARE_MS_MAX = 15_000;
-    private static final long LOOK_MS = 50;
-    private static final long FIRST_ANSWERS_MS_MAX = 2_000;
+    private static final long POLL_MS = 50;
+    private static final long FIRST_RESPONSES_MS_MAX = 2_000;
     /**
      * A leadership transfer fails if the successor pauses. It is retried only a few times, because the quorum accepts
      * no commands meanwhile.
      */
-    private static final Tries HAND_OVER_TRIES = new Tries(3, 0);
+    private static final Tries TRANSFER_TRIES = new Tries(3, 0);
 
     /** A try lasts as long as the new voter answers, so these are used up only by a minute or so of silence. */
     private static final Tries ADD_TRIES = new Tries(5, 500);
@@ -64,7 +64,7 @@ final class VoterChanges {
     }
 
     /** Makes the broker a voter. */
-    void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
+    void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<MetadataCommandReply> done) {
         Rule rule = status -> VoterRules.refuseAdding(broker, status, image.get());
         begin(quorum, rule, ADD_TRIES, timeoutMs, done, adding(quorum, broker, Optional.empty()));
     }
@@ -73,14 +73,14 @@ final class VoterChanges {
      * Moves one broker's vote to another in a single change, so the quorum never has an even size. For this broker's
      * vote, it only transfers the leadership, and the caller must retry on the new controller.
      */
-    void move(Quorum quorum, BrokerId from, BrokerId to, long timeoutMs, Consumer<CommandReply> done) {
+    void move(Quorum quorum, BrokerId from, BrokerId to, long timeoutMs, Consumer<MetadataCommandReply> done) {
         Rule rule = status ->
                 VoterRules.refuseRemoving(from, status).or(() -> VoterRules.refuseAdding(to, status, image.get()));
         if (from.equals(self)) {
             begin(
                     quorum,
                     rule,
-                    HAND_OVER_TRIES,
+                    TRANSFER_TRIES,
                     timeoutMs,
                     done,
                     (status, leftMs, finish) -> leave(quorum, leftMs, finish));
@@ -108,7 +108,7 @@ final class VoterChanges {
                 public void failed(RemoteError failure) {
                     ErrorCode code = codeOf(failure);
                     String advice = code == ErrorCode.VOTER_NOT_CAUGHT_UP ? "; try again" : "";
-                    finish.accept(CommandReply.refused(
+                    finish.accept(MetadataCommandReply.refused(
                             code, "broker " + broker + " could not get ready to vote: " + failure.message() + advice));
                 }
             });
@@ -126,13 +126,13 @@ final class VoterChanges {
      * Removes a voter. For this broker, it only transfers the leadership, and the caller must retry on the new
      * controller.
      */
-    void remove(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
+    void remove(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<MetadataCommandReply> done) {
         Rule rule = status -> VoterRules.refuseRemoving(broker, status);
         if (broker.equals(self)) {
             begin(
                     quorum,
                     rule,
-                    HAND_OVER_TRIES,
+                    TRANSFER_TRIES,
                     timeoutMs,
                     done,
                     (status, leftMs, finish) -> leave(quorum, leftMs, finish));
@@ -148,84 +148,86 @@ final class VoterChanges {
         });
     }
 
-    private void leave(Quorum quorum, long timeoutMs, Consumer<CommandReply> finish) {
-        var unused = quorum.handOver(timeoutMs)
+    private void leave(Quorum quorum, long timeoutMs, Consumer<MetadataCommandReply> finish) {
+        var unused = quorum.transferLeadership(timeoutMs)
                 .thenAccept(isDone -> loop.execute(() -> finish.accept(
                         isDone
-                                ? CommandReply.refused(
+                                ? MetadataCommandReply.refused(
                                         ErrorCode.NOT_CONTROLLER,
                                         "broker " + self + " has handed over, because it is being removed itself")
-                                : nobodyTookOver())));
+                                : transferFailed())));
     }
 
     /** Makes the voter, or any other, the controller. */
-    void transfer(Quorum quorum, Optional<BrokerId> to, long timeoutMs, Consumer<CommandReply> done) {
+    void transfer(Quorum quorum, Optional<BrokerId> to, long timeoutMs, Consumer<MetadataCommandReply> done) {
         if (to.filter(self::equals).isPresent()) {
-            done.accept(CommandReply.OK);
+            done.accept(MetadataCommandReply.OK);
             return;
         }
         Rule rule = status -> to.flatMap(broker -> VoterRules.refuseTransfer(broker, status));
-        begin(quorum, rule, HAND_OVER_TRIES, timeoutMs, done, (status, leftMs, finish) -> {
-            CompletableFuture<CommandReply> reply = to.isPresent()
+        begin(quorum, rule, TRANSFER_TRIES, timeoutMs, done, (status, leftMs, finish) -> {
+            CompletableFuture<MetadataCommandReply> reply = to.isPresent()
                     ? quorum.transferTo(status.of(to.get()).orElseThrow().voter(), leftMs)
-                    : quorum.handOver(leftMs).thenApply(isDone -> isDone ? CommandReply.OK : nobodyTookOver());
+                    : quorum.transferLeadership(leftMs)
+                            .thenApply(isDone -> isDone ? MetadataCommandReply.OK : transferFailed());
             var unused = reply.thenAccept(outcome -> loop.execute(() -> finish.accept(outcome)));
         });
     }
 
-    private static CommandReply nobodyTookOver() {
-        return CommandReply.refused(
+    private static MetadataCommandReply transferFailed() {
+        return MetadataCommandReply.refused(
                 ErrorCode.VOTER_NOT_CAUGHT_UP, "no other voter that answers and has the whole log took over in time");
     }
 
     private interface Step {
-        void run(QuorumStatus status, long leftMs, Consumer<CommandReply> finish);
+        void run(QuorumStatus status, long leftMs, Consumer<MetadataCommandReply> finish);
     }
 
     private interface Rule {
-        Optional<CommandReply> refusal(QuorumStatus status);
+        Optional<MetadataCommandReply> refusal(QuorumStatus status);
     }
 
     /** How often a step is tried that fails because a voter is late, and the pause before each further try. */
-    private record Tries(int count, long pauseMs) {
+    private record Tries(int count, long backoffMs) {
         static final Tries ONE = new Tries(1, 0);
     }
 
-    private void begin(Quorum quorum, Rule rule, Tries tries, long timeoutMs, Consumer<CommandReply> done, Step step) {
+    private void begin(
+            Quorum quorum, Rule rule, Tries tries, long timeoutMs, Consumer<MetadataCommandReply> done, Step step) {
         long nowMs = loop.clock().nowMs();
-        long patientUntilMs = nowMs + Math.min(FIRST_ANSWERS_MS_MAX, timeoutMs / 2);
-        look(new Request(quorum, rule, step, patientUntilMs, nowMs + timeoutMs), tries, done);
+        long graceEndMs = nowMs + Math.min(FIRST_RESPONSES_MS_MAX, timeoutMs / 2);
+        attempt(new Request(quorum, rule, step, graceEndMs, nowMs + timeoutMs), tries, done);
     }
 
     /**
-     * A requested change. Until {@code patientUntilMs}, it is not refused while voters have yet to respond to a new
+     * A requested change. Until {@code graceEndMs}, it is not refused while voters have yet to respond to a new
      * controller.
      */
-    private record Request(Quorum quorum, Rule rule, Step step, long patientUntilMs, long deadlineMs) {}
+    private record Request(Quorum quorum, Rule rule, Step step, long graceEndMs, long deadlineMs) {}
 
-    private void look(Request request, Tries tries, Consumer<CommandReply> done) {
+    private void attempt(Request request, Tries tries, Consumer<MetadataCommandReply> done) {
         long nowMs = loop.clock().nowMs();
         QuorumStatus status = request.quorum().status();
-        Optional<CommandReply> refusal = request.rule().refusal(status);
+        Optional<MetadataCommandReply> refusal = request.rule().refusal(status);
         if (!request.quorum().isController()) {
-            done.accept(CommandReply.refused(
+            done.accept(MetadataCommandReply.refused(
                     ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller any more"));
-        } else if (refusal.isPresent() && nowMs < request.patientUntilMs() && VoterRules.awaitsFirstAnswers(status)) {
-            loop.schedule(LOOK_MS, () -> look(request, tries, done));
+        } else if (refusal.isPresent() && nowMs < request.graceEndMs() && VoterRules.awaitsFirstResponses(status)) {
+            loop.schedule(POLL_MS, () -> attempt(request, tries, done));
         } else if (refusal.isPresent()) {
             done.accept(refusal.get());
         } else if (isBusy) {
-            done.accept(CommandReply.refused(
+            done.accept(MetadataCommandReply.refused(
                     ErrorCode.VOTER_CHANGE_IN_PROGRESS, "another change of the voters is under way"));
         } else {
             isBusy = true;
             request.step().run(status, Math.max(1, request.deadlineMs() - nowMs), reply -> {
                 isBusy = false;
                 LOG.info("change of the voters: {}", reply.isOk() ? "done" : reply.error() + ": " + reply.message());
-                boolean hasTime = loop.clock().nowMs() + tries.pauseMs() < request.deadlineMs();
+                boolean hasTime = loop.clock().nowMs() + tries.backoffMs() < request.deadlineMs();
                 if (reply.error() == ErrorCode.VOTER_NOT_CAUGHT_UP && tries.count() > 1 && hasTime) {
-                    Tries left = new Tries(tries.count() - 1, tries.pauseMs());
-                    loop.schedule(tries.pauseMs(), () -> look(request, left, done));
+                    Tries left = new Tries(tries.count() - 1, tries.backoffMs());
+                    loop.schedule(tries.backoffMs(), () -> attempt(request, left, done));
                 } else {
                     done.accept(reply);
                 }
@@ -234,7 +236,11 @@ final class VoterChanges {
     }
 
     private void change(
-            Quorum quorum, VoterSet present, List<Voter> wanted, long deadlineMs, Consumer<CommandReply> finish) {
+            Quorum quorum,
+            VoterSet present,
+            List<Voter> wanted,
+            long deadlineMs,
+            Consumer<MetadataCommandReply> finish) {
         long leftMs = Math.max(1, deadlineMs - loop.clock().nowMs());
         var unused = quorum.setVoters(present, wanted, leftMs)
                 .thenAccept(reply -> loop.execute(() -> finish.accept(VoterRules.ofBegunChange(reply))));
@@ -247,7 +253,7 @@ final class VoterChanges {
     }
 
     /** Handles a broker's response. It is validated like a request, so that it cannot crash this broker. */
-    private static void answered(PrepareVoterResponse answer, BrokerId broker, Prepared prepared) {
+    private static void onPrepareResponse(PrepareVoterResponse answer, BrokerId broker, Prepared prepared) {
         Voter voter;
         try {
             voter = Voter.parse(answer.getSelf());
@@ -271,7 +277,7 @@ final class VoterChanges {
         }
         channel.get().resetConnectBackoff();
         PrepareVoterRequest request = PrepareVoterRequest.newBuilder()
-                .addAllFormation(VoterMessages.texts(formation))
+                .addAllFormation(VoterSetCodec.texts(formation))
                 .build();
         QuorumServiceGrpc.newStub(channel.get())
                 .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
@@ -292,7 +298,7 @@ final class VoterChanges {
 
                     @Override
                     public void onCompleted() {
-                        loop.execute(() -> answered(answer, broker, prepared));
+                        loop.execute(() -> onPrepareResponse(answer, broker, prepared));
                     }
                 });
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.controller;
 
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumFormation;
@@ -23,15 +23,15 @@ final class VoterRules {
     private VoterRules() {}
 
     /** Why the broker may not become a voter; empty where it may. */
-    static Optional<CommandReply> refuseAdding(BrokerId broker, QuorumStatus status, ClusterImage image) {
+    static Optional<MetadataCommandReply> refuseAdding(BrokerId broker, QuorumStatus status, ClusterImage image) {
         Optional<QuorumStatus.VoterStatus> present = status.of(broker);
         if (present.isPresent()) {
             return refusal(
                     ErrorCode.ALREADY_A_VOTER,
                     "broker " + broker + " is a voter already, with directory "
                             + present.get().voter().directoryId()
-                            + (present.get().answers() ? "" : ", but is silent")
-                            + ". If it has lost that directory: " + QuorumFormation.replacement(broker));
+                            + (present.get().isResponsive() ? "" : ", but is silent")
+                            + ". If it has lost that directory: " + QuorumFormation.replacementAdvice(broker));
         }
         Optional<BrokerImage> known = image.broker(broker);
         if (known.isEmpty()) {
@@ -49,7 +49,7 @@ final class VoterRules {
     }
 
     /** Why the broker may not stop being a voter; empty where it may. */
-    static Optional<CommandReply> refuseRemoving(BrokerId broker, QuorumStatus status) {
+    static Optional<MetadataCommandReply> refuseRemoving(BrokerId broker, QuorumStatus status) {
         Optional<QuorumStatus.VoterStatus> leaving = status.of(broker);
         if (leaving.isEmpty()) {
             return refusal(ErrorCode.UNKNOWN_VOTER, "broker " + broker + " is not one of the voters " + ids(status));
@@ -60,17 +60,17 @@ final class VoterRules {
                     ErrorCode.MAJORITY_WOULD_BE_LOST,
                     "broker " + broker + " is the only voter; add another one before it is removed");
         }
-        long answering = answering(status) - (leaving.get().answers() ? 1 : 0);
+        long answering = answering(status) - (leaving.get().isResponsive() ? 1 : 0);
         return majorityOf(size, answering, "without broker " + broker);
     }
 
     /** Why leadership may not move there; empty where it may. */
-    static Optional<CommandReply> refuseTransfer(BrokerId broker, QuorumStatus status) {
+    static Optional<MetadataCommandReply> refuseTransfer(BrokerId broker, QuorumStatus status) {
         Optional<QuorumStatus.VoterStatus> next = status.of(broker);
         if (next.isEmpty()) {
             return refusal(ErrorCode.UNKNOWN_VOTER, "broker " + broker + " is not one of the voters " + ids(status));
         }
-        if (!next.get().answers()) {
+        if (!next.get().isResponsive()) {
             return refusal(
                     ErrorCode.VOTER_NOT_CAUGHT_UP,
                     "voter " + broker + " has not answered the leader for "
@@ -89,40 +89,40 @@ final class VoterRules {
      * Maps {@code NOT_CONTROLLER} to {@code OUTCOME_UNKNOWN} for a started change, which the next controller may still
      * complete.
      */
-    static CommandReply ofBegunChange(CommandReply reply) {
+    static MetadataCommandReply ofBegunChange(MetadataCommandReply reply) {
         return reply.error() == ErrorCode.NOT_CONTROLLER
-                ? CommandReply.refused(
+                ? MetadataCommandReply.refused(
                         ErrorCode.OUTCOME_UNKNOWN, "the controller lost its leadership during the change")
                 : reply;
     }
 
     /** Treats the retry of an addition or removal as successful if the change has already been applied. */
-    static CommandReply ofRepeatedChange(CommandReply reply) {
+    static MetadataCommandReply ofRepeatedChange(MetadataCommandReply reply) {
         boolean isMade = reply.error() == ErrorCode.ALREADY_A_VOTER || reply.error() == ErrorCode.UNKNOWN_VOTER;
-        return isMade ? CommandReply.OK : reply;
+        return isMade ? MetadataCommandReply.OK : reply;
     }
 
     /**
      * Returns true just after a leader change, while a refusal might only mean that the voters' first responses are in
      * flight.
      */
-    static boolean awaitsFirstAnswers(QuorumStatus status) {
-        return status.voters().stream().anyMatch(voter -> voter.isInContact() && !voter.answers());
+    static boolean awaitsFirstResponses(QuorumStatus status) {
+        return status.voters().stream().anyMatch(voter -> voter.isInContact() && !voter.isResponsive());
     }
 
     /**
      * Whether a voter has been removed, going by what the controller says.
      *
      * @param hasVoted it is one as far as it knows, or was one while its process ran
-     * @param own the voters as its own log has them
-     * @param told the voters that the controller names, after a change that is complete; older ones than its own may be
-     *     from before it was added
+     * @param local the voters as its own log has them
+     * @param announced the voters that the controller names, after a change that is complete; older ones than its own
+     *     may be from before it was added
      */
-    static boolean isRemoved(Voter self, boolean hasVoted, VoterSet own, VoterSet told) {
-        return hasVoted && !told.voters().isEmpty() && !told.has(self) && told.index() >= own.index();
+    static boolean isRemoved(Voter self, boolean hasVoted, VoterSet local, VoterSet announced) {
+        return hasVoted && !announced.voters().isEmpty() && !announced.has(self) && announced.index() >= local.index();
     }
 
-    private static Optional<CommandReply> majorityOf(int size, long answering, String change) {
+    private static Optional<MetadataCommandReply> majorityOf(int size, long answering, String change) {
         int needed = size / 2 + 1;
         return answering >= needed
                 ? Optional.empty()
@@ -134,7 +134,7 @@ final class VoterRules {
 
     private static long answering(QuorumStatus status) {
         return status.voters().stream()
-                .filter(QuorumStatus.VoterStatus::answers)
+                .filter(QuorumStatus.VoterStatus::isResponsive)
                 .count();
     }
 
@@ -142,7 +142,7 @@ final class VoterRules {
         return status.voters().stream().map(QuorumStatus.VoterStatus::broker).toList();
     }
 
-    private static Optional<CommandReply> refusal(ErrorCode code, String message) {
-        return Optional.of(CommandReply.refused(code, message));
+    private static Optional<MetadataCommandReply> refusal(ErrorCode code, String message) {
+        return Optional.of(MetadataCommandReply.refused(code, message));
     }
 }

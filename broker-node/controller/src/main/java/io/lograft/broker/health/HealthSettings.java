@@ -1,6 +1,6 @@
 package io.lograft.broker.health;
 
-import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.Setting;
@@ -16,7 +16,7 @@ public record HealthSettings(boolean acts, long stallMs, long slowFsyncMs, long 
     public static HealthSettings of(
             ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
         Function<Setting<?>, String> text = setting ->
-                RuntimeSettings.ofBroker(image, broker, setting, configured).orElseThrow();
+                DynamicSettings.ofBroker(image, broker, setting, configured).orElseThrow();
         ToLongFunction<Setting<Duration>> ms =
                 setting -> setting.read(text.apply(setting)).toMillis();
         return new HealthSettings(

@@ -18,7 +18,7 @@ import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -104,7 +104,7 @@ final class BalanceSimulationTest {
                     .hasSize(3)
                     .noneMatch(voter -> dead.contains(voter.value()))
                     .containsAll(ids(1, 2, 3).stream()
-                            .filter(owner -> cluster.broker(owner.value()).isAvailableForMore())
+                            .filter(owner -> cluster.broker(owner.value()).acceptsNewReplicas())
                             .toList());
             cluster.takeMoves();
             cluster.run(2 * HOUR);
@@ -133,7 +133,7 @@ final class BalanceSimulationTest {
             }
         }
         while (cluster.image().brokers().values().stream()
-                        .filter(BrokerImage::isAvailableForMore)
+                        .filter(BrokerImage::acceptsNewReplicas)
                         .count()
                 < 4) {
             cluster.add('-', 1_000 * GB);
@@ -172,7 +172,8 @@ final class BalanceSimulationTest {
     private static ClusterImage after(ClusterImage image, MetadataCommand command) {
         return image.apply(
                 image.index() + 1,
-                MetadataControl.decide(image, image.index() + 1, command).records());
+                MetadataCommandDispatcher.decide(image, image.index() + 1, command)
+                        .records());
     }
 
     private static List<PlannedMove> moves(

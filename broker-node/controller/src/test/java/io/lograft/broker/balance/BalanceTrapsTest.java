@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The ways in which other balancers have failed. Each story must pass as it is, and must fail for the named reason once
- * the mistake is planted. {@code CopyThrottleTest} and {@code BalancerRuntimeTest} have the traps of throttling.
+ * the mistake is planted. {@code CatchUpSendThrottleTest} and {@code BalancerRuntimeTest} have the traps of throttling.
  */
 @Tag("slow")
 final class BalanceTrapsTest {
@@ -213,9 +213,9 @@ final class BalanceTrapsTest {
             cluster.partitions(any -> true).forEach(partition -> cluster.reassign(partition, 1, 2));
             cluster.run(4 * HOUR);
             assertThat(cluster.takeMoves()).as("moves against the operator").isEmpty();
-            assertThat(cluster.status().holdups().keySet())
+            assertThat(cluster.status().blocked().keySet())
                     .isNotEmpty()
-                    .allMatch(why -> why.obstacle() == MoveHoldup.Obstacle.PINNED);
+                    .allMatch(why -> why.cause() == MoveBlockedReason.Cause.PINNED);
 
             cluster.kill(2);
             cluster.run(HOUR);
@@ -230,13 +230,13 @@ final class BalanceTrapsTest {
             cluster.kill(3);
             cluster.run(5 * MINUTE);
             assertThat(cluster.status().brokers())
-                    .extracting(BrokerOutlook::text)
+                    .extracting(BrokerHealingStatus::text)
                     .containsExactly(
                             "has been down since 2027-01-15T08:00:30Z. Its 3 replicas will be replaced if it is not back by 2027-01-15T08:15:30Z, in 10 min");
             assertThat(cluster.status().blockedCount()).isZero();
             cluster.run(15 * MINUTE);
-            assertThat(cluster.status().holdups().keySet())
-                    .extracting(MoveHoldup::text)
+            assertThat(cluster.status().blocked().keySet())
+                    .extracting(MoveBlockedReason::text)
                     .containsExactly("broker 3 is down, but no other broker is free to take a replica");
             assertThat(cluster.status().blockedCount()).isEqualTo(3);
 
@@ -245,9 +245,9 @@ final class BalanceTrapsTest {
             assertThat(cluster.status().moves())
                     .extracting(BalanceStatus.Move::secondsLeft)
                     .containsExactly(570L);
-            assertThat(cluster.status().holdups().keySet())
-                    .extracting(MoveHoldup::obstacle)
-                    .containsExactly(MoveHoldup.Obstacle.QUEUED);
+            assertThat(cluster.status().blocked().keySet())
+                    .extracting(MoveBlockedReason::cause)
+                    .containsExactly(MoveBlockedReason.Cause.QUEUED);
         });
     }
 }

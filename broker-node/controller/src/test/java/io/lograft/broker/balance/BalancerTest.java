@@ -227,9 +227,9 @@ final class BalancerTest {
         assertThat(cluster.status().notes())
                 .contains("no replica moves to brokers 2, 3, 4, 5, whose disks are over 90 % full; free some space, or"
                         + " raise balance.disk.max.percent");
-        assertThat(cluster.status().holdups().keySet())
+        assertThat(cluster.status().blocked().keySet())
                 .singleElement()
-                .matches(holdup -> holdup.isBlocking() && holdup.cure().contains("balance.disk.max.percent"));
+                .matches(holdup -> holdup.isBlocking() && holdup.remedy().contains("balance.disk.max.percent"));
 
         cluster.limitDisksTo(100);
         cluster.run(2 * HOUR);
@@ -340,7 +340,7 @@ final class BalancerTest {
         assertThat(cluster.retire(3, Optional.of(id(3))).message()).contains("cannot replace itself");
         assertThat(cluster.retire(3, Optional.of(id(5))).message()).contains("broker 5 is fenced");
         assertThat(cluster.retire(3, Optional.of(id(9))).error()).isEqualTo(ErrorCode.UNKNOWN_BROKER);
-        assertThat(RetirementSteps.refusal(
+        assertThat(BrokerRetirementSteps.refusal(
                         cluster.broker(3), new Retirement(Optional.of(id(2)), true, 0), ids(1, 2, 3)))
                 .hasValueSatisfying(why -> assertThat(why).contains("would shrink to 2 voters"));
         assertThat(cluster.retire(3, Optional.of(id(4))).isOk()).isTrue();

@@ -3,15 +3,15 @@ package io.lograft.broker.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.balance.BalanceSettings.Mode;
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.RecordCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionTarget;
@@ -20,8 +20,8 @@ import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -163,7 +163,7 @@ final class SimulatedCluster {
         lossShare = share;
     }
 
-    CommandReply retire(int id, Optional<BrokerId> successor) {
+    MetadataCommandReply retire(int id, Optional<BrokerId> successor) {
         return submit(new MetadataCommand.RetireBroker(
                 id(id), Optional.of(new Retirement(successor, successor.isPresent(), 0))));
     }
@@ -207,14 +207,14 @@ final class SimulatedCluster {
         Balancer.commands(balancer.rebalance(image, settings, 0, nowMs)).forEach(this::submit);
     }
 
-    CommandReply submit(MetadataCommand command) {
+    MetadataCommandReply submit(MetadataCommand command) {
         ClusterImage before = image;
-        Decision decision =
-                MetadataControl.decide(image, image.index() + 1, CommandCodec.fromBytes(CommandCodec.toBytes(command)));
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(
+                image, image.index() + 1, MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)));
         image = image.apply(
                 image.index() + 1,
                 decision.records().stream()
-                        .map(record -> RecordCodec.fromBytes(RecordCodec.toBytes(record)))
+                        .map(record -> MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(record)))
                         .toList());
         if (command instanceof MetadataCommand.MoveReplicas || command instanceof MetadataCommand.AlterIsr) {
             decision.records().forEach(record -> checkIsr(before, (MetadataRecord.PartitionRecord) record));
@@ -405,7 +405,7 @@ final class SimulatedCluster {
         Set<String> told = new HashSet<>();
         status.moves().forEach(move -> told.add(move.partition().toString()));
         if (mistake != BalanceMistake.HOLDUPS_ARE_NOT_TOLD) {
-            status.holdups().values().forEach(names -> names.forEach(name -> told.add(name.toString())));
+            status.blocked().values().forEach(names -> names.forEach(name -> told.add(name.toString())));
         }
         List<BrokerId> live = live();
         assertThat(partitions(one -> !live.containsAll(one.formerReplicas().stream()

@@ -49,7 +49,7 @@ final class BrokerLivenessTest {
     @Test
     void aFormerControllerThatAnswersHasTheSessionTimeout() {
         liveness.elected(image, Optional.of(TWO.id()), 1_000, effects);
-        liveness.answered(TWO, TWO.epoch(), 1_100);
+        liveness.probeSucceeded(TWO, TWO.epoch(), 1_100);
         assertThat(liveness.nextDeadlineMs()).isEqualTo(4_000);
         assertThat(fencedAt(4_000)).containsExactly(ONE);
         assertThat(fencedAt(4_100)).containsExactly(TWO);
@@ -60,8 +60,8 @@ final class BrokerLivenessTest {
         liveness.elected(image, Optional.of(TWO.id()), 1_000, effects);
         assertThat(liveness.suspect()).contains(TWO.id());
 
-        liveness.voterAnswered(TWO.id(), 1_100);
-        liveness.voterAnswered(TWO.id(), 2_000);
+        liveness.voterResponded(TWO.id(), 1_100);
+        liveness.voterResponded(TWO.id(), 2_000);
         assertThat(liveness.suspect()).isEmpty();
         assertThat(fencedAt(3_999)).isEmpty();
         assertThat(fencedAt(4_100)).containsExactly(ONE, TWO);
@@ -70,8 +70,8 @@ final class BrokerLivenessTest {
     @Test
     void aClosedPortCountsForMoreThanTheVotersLastAnswer() {
         liveness.elected(image, Optional.of(TWO.id()), 1_000, effects);
-        liveness.absent(TWO, 1_050);
-        liveness.voterAnswered(TWO.id(), 1_100);
+        liveness.probeRefused(TWO, 1_050);
+        liveness.voterResponded(TWO.id(), 1_100);
         assertThat(fencedAt(1_100)).containsExactly(TWO);
     }
 
@@ -87,7 +87,7 @@ final class BrokerLivenessTest {
     @Test
     void aBrokenStreamIsProbedAndFencedAfterTheGrace() {
         openBoth();
-        liveness.broke(ONE, 1_000, effects);
+        liveness.streamBroke(ONE, 1_000, effects);
         assertThat(effects).containsExactly(new LivenessEffect.Probe(ONE));
         assertThat(fencedAt(1_299)).isEmpty();
         assertThat(fencedAt(1_300)).containsExactly(ONE);
@@ -96,56 +96,56 @@ final class BrokerLivenessTest {
     @Test
     void aControllerThatWasDeafWaitsOnceMoreForBrokersWithoutAStream() {
         liveness.opened(ONE, 0);
-        liveness.broke(ONE, 5_000, effects);
-        liveness.wasDeaf(3_000, 5_000);
+        liveness.streamBroke(ONE, 5_000, effects);
+        liveness.controllerStalled(3_000, 5_000);
         assertThat(fencedAt(7_999)).isEmpty();
 
-        liveness.wasDeaf(8_000, 9_000);
+        liveness.controllerStalled(8_000, 9_000);
         assertThat(fencedAt(8_000)).containsExactly(ONE, TWO);
     }
 
     @Test
     void aControllerThatWasDeafDoesNotWaitForASilentStreamOrAClosedPort() {
         liveness.opened(ONE, 0);
-        liveness.absent(TWO, 2_900);
-        liveness.wasDeaf(3_000, 5_000);
+        liveness.probeRefused(TWO, 2_900);
+        liveness.controllerStalled(3_000, 5_000);
         assertThat(fencedAt(3_000)).containsExactly(ONE, TWO);
     }
 
     @Test
     void aControllerThatWasTooBusyForItsProbeFindsTheClosedPortWithTheNextOne() {
         openBoth();
-        liveness.broke(ONE, 100, effects);
-        liveness.wasDeaf(400, 1_000);
+        liveness.streamBroke(ONE, 100, effects);
+        liveness.controllerStalled(400, 1_000);
         effects.clear();
 
-        liveness.unanswered(ONE, effects);
+        liveness.probeTimedOut(ONE, effects);
         assertThat(effects).containsExactly(new LivenessEffect.Probe(ONE));
-        liveness.absent(ONE, 1_050);
+        liveness.probeRefused(ONE, 1_050);
         assertThat(fencedAt(1_050)).containsExactly(ONE);
     }
 
     @Test
     void aBrokerThatIsBackIsNotProbedAgain() {
         openBoth();
-        liveness.broke(ONE, 100, effects);
+        liveness.streamBroke(ONE, 100, effects);
         liveness.opened(ONE, 200);
         effects.clear();
 
-        liveness.unanswered(ONE, effects);
+        liveness.probeTimedOut(ONE, effects);
         assertThat(effects).isEmpty();
     }
 
     @Test
     void aShortWaitForTheSocketsGivesNobodyMoreTime() {
-        liveness.wasDeaf(3_000, 3_300);
+        liveness.controllerStalled(3_000, 3_300);
         assertThat(fencedAt(3_000)).containsExactly(ONE, TWO);
     }
 
     @Test
     void comingBackWithinTheGraceIsEnough() {
         openBoth();
-        liveness.broke(ONE, 1_000, effects);
+        liveness.streamBroke(ONE, 1_000, effects);
         liveness.opened(ONE, 1_200);
         assertThat(fencedAt(1_300)).isEmpty();
         assertThat(liveness.nextDeadlineMs()).isEqualTo(3_000);
@@ -154,8 +154,8 @@ final class BrokerLivenessTest {
     @Test
     void anAnswerWithTheBrokerEpochGivesTheSessionTimeoutAgain() {
         openBoth();
-        liveness.broke(ONE, 1_000, effects);
-        liveness.answered(ONE, ONE.epoch(), 1_100);
+        liveness.streamBroke(ONE, 1_000, effects);
+        liveness.probeSucceeded(ONE, ONE.epoch(), 1_100);
         liveness.messageReceived(TWO, 2_000);
         assertThat(fencedAt(4_099)).isEmpty();
         assertThat(fencedAt(4_100)).containsExactly(ONE);
@@ -164,27 +164,27 @@ final class BrokerLivenessTest {
     @Test
     void anAnswerOfAnotherProcessMeansThatTheOneProbedIsGone() {
         openBoth();
-        liveness.broke(ONE, 1_000, effects);
-        liveness.answered(ONE, 0, 1_010);
+        liveness.streamBroke(ONE, 1_000, effects);
+        liveness.probeSucceeded(ONE, 0, 1_010);
         assertThat(fencedAt(1_010)).containsExactly(ONE);
     }
 
     @Test
     void aBrokerAtWhosePortNobodyListensIsFencedAtOnce() {
         openBoth();
-        liveness.absent(ONE, 900);
+        liveness.probeRefused(ONE, 900);
         assertThat(fencedAt(900)).as("its stream is open").isEmpty();
-        liveness.broke(ONE, 1_000, effects);
-        liveness.absent(ONE, 1_010);
+        liveness.streamBroke(ONE, 1_000, effects);
+        liveness.probeRefused(ONE, 1_010);
         assertThat(fencedAt(1_010)).containsExactly(ONE);
     }
 
     @Test
     void aBrokerThatIsBackWhenTheProbeEndsKeepsItsTime() {
         openBoth();
-        liveness.broke(ONE, 1_000, effects);
+        liveness.streamBroke(ONE, 1_000, effects);
         liveness.opened(ONE, 1_005);
-        liveness.absent(ONE, 1_010);
+        liveness.probeRefused(ONE, 1_010);
         assertThat(fencedAt(1_300)).isEmpty();
     }
 
@@ -193,7 +193,7 @@ final class BrokerLivenessTest {
         openBoth();
         put(ONE, false, true);
         liveness.changed(image, 500);
-        liveness.broke(ONE, 1_000, effects);
+        liveness.streamBroke(ONE, 1_000, effects);
         assertThat(effects).isEmpty();
         assertThat(fencedAt(1_000)).containsExactly(ONE);
     }
@@ -225,8 +225,8 @@ final class BrokerLivenessTest {
         liveness.opened(anew, 110);
         put(anew, false, false);
         liveness.changed(image, 200);
-        liveness.broke(ONE, 300, effects);
-        liveness.answered(ONE, 0, 310);
+        liveness.streamBroke(ONE, 300, effects);
+        liveness.probeSucceeded(ONE, 0, 310);
         assertThat(effects).isEmpty();
         assertThat(liveness.holder(ONE.id())).isEqualTo(BrokerLiveness.Holder.LIVE);
         assertThat(fencedAt(3_199)).containsExactly(TWO);
@@ -246,7 +246,7 @@ final class BrokerLivenessTest {
         assertThat(liveness.holder(ONE.id())).isEqualTo(BrokerLiveness.Holder.UNKNOWN);
         liveness.opened(ONE, 0);
         assertThat(liveness.holder(ONE.id())).isEqualTo(BrokerLiveness.Holder.LIVE);
-        liveness.broke(ONE, 10, effects);
+        liveness.streamBroke(ONE, 10, effects);
         assertThat(liveness.holder(ONE.id())).isEqualTo(BrokerLiveness.Holder.UNKNOWN);
         put(ONE, true, false);
         liveness.changed(image, 400);

@@ -1,8 +1,8 @@
 package io.lograft.broker.controller;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
@@ -78,7 +78,7 @@ final class FuzzedQuorum implements Quorum {
     }
 
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         return metadata.submit(command);
     }
 
@@ -109,21 +109,23 @@ final class FuzzedQuorum implements Quorum {
     }
 
     @Override
-    public CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         voters = new VoterSet(present.index() + 1, wanted);
         isController &= !isDeposedByNextChange;
         return CompletableFuture.completedFuture(
-                isController ? CommandReply.OK : CommandReply.refused(ErrorCode.NOT_CONTROLLER, "deposed"));
+                isController
+                        ? MetadataCommandReply.OK
+                        : MetadataCommandReply.refused(ErrorCode.NOT_CONTROLLER, "deposed"));
     }
 
     @Override
-    public CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
-        return CompletableFuture.completedFuture(CommandReply.refused(
+    public CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs) {
+        return CompletableFuture.completedFuture(MetadataCommandReply.refused(
                 ErrorCode.VOTER_NOT_CAUGHT_UP, "broker " + voter.address() + " did not take over"));
     }
 
     @Override
-    public CompletableFuture<Boolean> handOver(long timeoutMs) {
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
         isController &= !isDeposedByNextChange;
         return CompletableFuture.completedFuture(isController && handOversToFail-- <= 0 && timeoutMs > 1_000);
     }

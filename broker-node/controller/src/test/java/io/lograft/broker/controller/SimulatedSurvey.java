@@ -4,7 +4,7 @@ import io.lograft.model.BrokerId;
 
 /** The controller's comparison of the brokers' clocks, for simulations in other packages. */
 public final class SimulatedSurvey {
-    private final ClockSurvey survey = new ClockSurvey();
+    private final BrokerClockSkewDetector survey = new BrokerClockSkewDetector();
 
     /** A broker told its time of day. */
     public void heard(int broker, long wallMs, long nowMs) {

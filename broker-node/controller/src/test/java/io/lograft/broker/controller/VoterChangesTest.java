@@ -8,7 +8,7 @@ import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.AnsweringChannel;
 import io.lograft.broker.fuzz.FuzzedLoop;
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -32,14 +32,14 @@ final class VoterChangesTest {
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private final FuzzedQuorum quorum = new FuzzedQuorum(metadata);
     private final VoterSet before = quorum.voters();
-    private final List<CommandReply> replies = new ArrayList<>();
+    private final List<MetadataCommandReply> replies = new ArrayList<>();
 
     @AfterEach
     void stop() {
         loop.close();
     }
 
-    private CommandReply add(String answer) {
+    private MetadataCommandReply add(String answer) {
         byte[] bytes = PrepareVoterResponse.newBuilder().setSelf(answer).build().toByteArray();
         VoterChanges changes = new VoterChanges(
                 FuzzedMetadata.SELF, loop.loop(), broker -> Optional.of(new AnsweringChannel(bytes)), metadata::image);
@@ -63,13 +63,13 @@ final class VoterChangesTest {
 
         quorum.thirdHasAcknowledged(1_000);
         time.pass(100);
-        assertThat(replies).containsExactly(CommandReply.OK);
+        assertThat(replies).containsExactly(MetadataCommandReply.OK);
     }
 
     @Test
     void aVoterThatAcknowledgesNothingIsNotWaitedForLong() {
         removalAtANewController().pass(3_000);
-        assertThat(replies).extracting(CommandReply::error).containsExactly(ErrorCode.MAJORITY_WOULD_BE_LOST);
+        assertThat(replies).extracting(MetadataCommandReply::error).containsExactly(ErrorCode.MAJORITY_WOULD_BE_LOST);
     }
 
     @Test
@@ -78,7 +78,7 @@ final class VoterChangesTest {
         time.pass(100);
         quorum.stepDown();
         time.pass(100);
-        assertThat(replies).extracting(CommandReply::error).containsExactly(ErrorCode.NOT_CONTROLLER);
+        assertThat(replies).extracting(MetadataCommandReply::error).containsExactly(ErrorCode.NOT_CONTROLLER);
     }
 
     @ParameterizedTest
@@ -94,7 +94,7 @@ final class VoterChangesTest {
         assertThat(removeSelfOfFour().error()).isEqualTo(ErrorCode.NOT_CONTROLLER);
     }
 
-    private CommandReply removeSelfOfFour() {
+    private MetadataCommandReply removeSelfOfFour() {
         quorum.joins(2);
         ManualLoop time = new ManualLoop();
         VoterChanges changes =
@@ -123,7 +123,7 @@ final class VoterChangesTest {
     /** On the controller's loop such an answer would end its process. */
     @Test
     void anAnswerThatMakesNoSenseIsARefusal() {
-        CommandReply reply = add("2@host-2:7401");
+        MetadataCommandReply reply = add("2@host-2:7401");
         assertThat(reply.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(reply.message()).contains("broker 2").contains("no directory id");
         assertThat(quorum.voters()).isEqualTo(before);
@@ -132,7 +132,7 @@ final class VoterChangesTest {
     /** As where the metadata have an address that is another broker's by now. */
     @Test
     void anotherBrokerThanTheOneThatWasAskedForIsNotAdded() {
-        CommandReply reply = add("9@host-2:7401#" + DIRECTORY);
+        MetadataCommandReply reply = add("9@host-2:7401#" + DIRECTORY);
         assertThat(reply.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(reply.message()).contains("it says that it is 9@host-2");
         assertThat(quorum.voters()).isEqualTo(before);
@@ -146,13 +146,13 @@ final class VoterChangesTest {
                 .toByteArray();
         Deque<AnsweringChannel> answers = new ArrayDeque<>(List.of(late(), late(), new AnsweringChannel(ready)));
 
-        assertThat(addOver(answers::remove)).isEqualTo(CommandReply.OK);
+        assertThat(addOver(answers::remove)).isEqualTo(MetadataCommandReply.OK);
     }
 
     @Test
     void aBrokerThatNeverAnswersIsGivenUpInPlainWords() {
         assertThat(addOver(VoterChangesTest::late))
-                .isEqualTo(CommandReply.refused(
+                .isEqualTo(MetadataCommandReply.refused(
                         ErrorCode.VOTER_NOT_CAUGHT_UP,
                         "broker 2 could not get ready to vote: no answer within 15 s; try again"));
     }
@@ -164,7 +164,7 @@ final class VoterChangesTest {
                 .asRuntimeException(new Metadata()));
     }
 
-    private CommandReply addOver(Supplier<AnsweringChannel> channels) {
+    private MetadataCommandReply addOver(Supplier<AnsweringChannel> channels) {
         ManualLoop time = new ManualLoop();
         VoterChanges changes = new VoterChanges(
                 FuzzedMetadata.SELF, time.loop(), broker -> Optional.of(channels.get()), metadata::image);

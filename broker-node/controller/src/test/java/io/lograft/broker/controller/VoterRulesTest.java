@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -53,8 +53,8 @@ final class VoterRulesTest {
         return ClusterImage.empty().apply(9, records);
     }
 
-    private static ErrorCode code(Optional<CommandReply> refusal) {
-        return refusal.map(CommandReply::error).orElse(ErrorCode.NONE);
+    private static ErrorCode code(Optional<MetadataCommandReply> refusal) {
+        return refusal.map(MetadataCommandReply::error).orElse(ErrorCode.NONE);
     }
 
     private static ErrorCode adding(int broker, ClusterImage image, VoterStatus... voters) {
@@ -71,11 +71,11 @@ final class VoterRulesTest {
 
     @Test
     void aRepeatedChangeSucceedsWhereItIsMadeAlready() {
-        assertThat(VoterRules.ofRepeatedChange(CommandReply.refused(ErrorCode.UNKNOWN_VOTER, "gone")))
-                .isEqualTo(CommandReply.OK);
-        assertThat(VoterRules.ofRepeatedChange(CommandReply.refused(ErrorCode.ALREADY_A_VOTER, "there")))
-                .isEqualTo(CommandReply.OK);
-        CommandReply unsafe = CommandReply.refused(ErrorCode.MAJORITY_WOULD_BE_LOST, "too few");
+        assertThat(VoterRules.ofRepeatedChange(MetadataCommandReply.refused(ErrorCode.UNKNOWN_VOTER, "gone")))
+                .isEqualTo(MetadataCommandReply.OK);
+        assertThat(VoterRules.ofRepeatedChange(MetadataCommandReply.refused(ErrorCode.ALREADY_A_VOTER, "there")))
+                .isEqualTo(MetadataCommandReply.OK);
+        MetadataCommandReply unsafe = MetadataCommandReply.refused(ErrorCode.MAJORITY_WOULD_BE_LOST, "too few");
         assertThat(VoterRules.ofRepeatedChange(unsafe)).isEqualTo(unsafe);
     }
 
@@ -90,7 +90,7 @@ final class VoterRulesTest {
 
     @Test
     void whoHasLostItsDirectoryIsToldWhatToDo() {
-        Optional<CommandReply> refusal = VoterRules.refuseAdding(
+        Optional<MetadataCommandReply> refusal = VoterRules.refuseAdding(
                 new BrokerId(3),
                 quorum(leader(), voter(2, 1_000, ANSWERS), voter(3, 900, SILENT)),
                 image(false, 1, 2, 3));

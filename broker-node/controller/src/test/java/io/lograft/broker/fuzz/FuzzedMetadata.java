@@ -1,16 +1,16 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.RecordCodec;
-import io.lograft.metadata.codec.ReplyCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataRecordCodec;
+import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -68,24 +68,27 @@ public final class FuzzedMetadata {
     /** Fails unless a snapshot of the metadata gives the same metadata, and every topic could have been made by its name. */
     public void check() {
         List<MetadataRecord> stored = image.toRecords().stream()
-                .map(record -> RecordCodec.fromBytes(RecordCodec.toBytes(record)))
+                .map(record -> MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(record)))
                 .toList();
         ClusterImage restored = ClusterImage.empty().apply(image.index(), stored);
         FuzzChecks.check(restored.equals(image), image + " is not what its snapshot has: " + restored);
         for (TopicImage topic : image.topics()) {
-            FuzzChecks.check(TopicRules.checkName(topic.name()).isEmpty(), "a topic of the name " + topic.name());
+            FuzzChecks.check(
+                    TopicNameAndConfigValidator.checkName(topic.name()).isEmpty(),
+                    "a topic of the name " + topic.name());
             int count = topic.partitions().size();
             FuzzChecks.check(
-                    count > 0 && count <= TopicRules.PARTITIONS_MAX, topic.name() + " has " + count + " partitions");
+                    count > 0 && count <= TopicNameAndConfigValidator.PARTITIONS_MAX,
+                    topic.name() + " has " + count + " partitions");
         }
     }
 
     /** Carries out a command, on its way through the log and back as in a cluster. */
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         long before = image.index();
-        Decision decision =
-                MetadataControl.decide(image, before + 1, CommandCodec.fromBytes(CommandCodec.toBytes(command)));
-        CommandReply told = ReplyCodec.fromBytes(ReplyCodec.toBytes(decision.reply()));
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(
+                image, before + 1, MetadataCommandCodec.fromBytes(MetadataCommandCodec.toBytes(command)));
+        MetadataCommandReply told = MetadataReplyCodec.fromBytes(MetadataReplyCodec.toBytes(decision.reply()));
         FuzzChecks.check(told.equals(decision.reply()), "told " + told + " instead of " + decision.reply());
         image = image.apply(before + 1, decision.records());
         listener.changed(before, decision.records(), image);

@@ -33,12 +33,12 @@ import java.util.function.Supplier;
  * @param <Q> the request type
  * @param <A> the response type
  */
-public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implements PartitionRegistry.Watcher {
+public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> implements PartitionRegistry.Watcher {
     private static final long COLLECT_WITHIN_MS = 5_000;
 
     /** Creates an empty core for a partition. */
     public interface CoreFactory<T, R> {
-        T create(int partition, ShardInbox<R> inbox);
+        T create(int partition, CoordinatorInbox<R> inbox);
     }
 
     /** The entries of one partition's core, with the leader epoch in which they were read. */
@@ -79,8 +79,8 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
             EventLoop loop = loops.loopForKey(number);
             CoordinatorShard<C, Q, A> shard = new CoordinatorShard<>(
                     kind,
-                    ShardPartition.of(partition),
-                    ShardLoop.of(loop, isClockSound),
+                    CoordinatorPartition.of(partition),
+                    CoordinatorLoop.of(loop, isClockSound),
                     inbox -> cores.create(number, inbox));
             shards.put(partition.id(), new Hosted<>(shard, loop, partition));
             partition.watch(shard::viewChanged);
@@ -100,7 +100,7 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
     /**
      * Notifies every core that topics or partitions were added or removed. See {@link CoordinatorShard#topicsChanged}.
      */
-    public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
+    public void topicsChanged(BiConsumer<C, CoordinatorCallContext<A>> change) {
         shards.values()
                 .forEach(hosted -> hosted.loop().execute(() -> hosted.shard().topicsChanged(change)));
     }
@@ -140,18 +140,18 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
     /**
      * Routes a request to its shard, or refuses it if this broker is not its coordinator.
      *
-     * @param gone completes when the request's connection closes
+     * @param disconnected completes when the request's connection closes
      */
-    public CompletableFuture<A> handle(Q request, CompletableFuture<Void> gone) {
-        return send(request, (shard, reply, ignoredEpoch) -> shard.handle(request, gone, reply::complete));
+    public CompletableFuture<A> handle(Q request, CompletableFuture<Void> disconnected) {
+        return send(request, (shard, reply, ignoredEpoch) -> shard.handle(request, disconnected, reply::complete));
     }
 
     /**
      * Handles a query like {@link #handle}, but never responds from a leader epoch older than the one in this broker's
      * metadata.
      */
-    public CompletableFuture<A> handleAsOfNow(Q request, CompletableFuture<Void> gone) {
-        return send(request, (shard, reply, epoch) -> shard.handleAsOf(epoch, request, gone, reply::complete));
+    public CompletableFuture<A> handleAsOfNow(Q request, CompletableFuture<Void> disconnected) {
+        return send(request, (shard, reply, epoch) -> shard.handleAsOf(epoch, request, disconnected, reply::complete));
     }
 
     private interface Delivery<S, R> {
@@ -190,12 +190,12 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
      * {@link TimeoutException} if a shard loads for too long, and with a {@link RejectedExecutionException} if a loop
      * is overloaded.
      */
-    public <T> CompletableFuture<List<T>> collect(Function<C, Collection<T>> question) {
+    public <T> CompletableFuture<List<T>> collect(Function<C, Collection<T>> query) {
         List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
         for (var hosted : shards.values()) {
             CompletableFuture<Collection<T>> part = new CompletableFuture<>();
             parts.add(part);
-            if (!hosted.loop().tryExecute(() -> hosted.shard().collect(question, part::complete))) {
+            if (!hosted.loop().tryExecute(() -> hosted.shard().collect(query, part::complete))) {
                 part.completeExceptionally(new RejectedExecutionException(
                         "the loop of some " + kind.topic().contents() + " is overloaded"));
             }
@@ -207,11 +207,11 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
      * Queries the active cores, and skips shards that are loading or busy. Meant for metrics, where an incomplete
      * result is better than waiting.
      */
-    public <T> CompletableFuture<List<T>> sample(Function<C, Collection<T>> question, long withinMs) {
+    public <T> CompletableFuture<List<T>> sample(Function<C, Collection<T>> query, long withinMs) {
         List<CompletableFuture<Collection<T>>> parts = new ArrayList<>();
         for (var hosted : shards.values()) {
             CompletableFuture<Collection<T>> part = new CompletableFuture<>();
-            if (hosted.loop().tryExecute(() -> part.complete(hosted.shard().sample(question)))) {
+            if (hosted.loop().tryExecute(() -> part.complete(hosted.shard().sample(query)))) {
                 parts.add(part.completeOnTimeout(List.of(), withinMs, TimeUnit.MILLISECONDS));
             }
         }
@@ -219,11 +219,11 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
     }
 
     /** Takes a snapshot of each active core for a backup. Skips shards that are loading. */
-    public <T> CompletableFuture<List<Snapshot<T>>> snapshots(Function<C, Collection<T>> question) {
+    public <T> CompletableFuture<List<Snapshot<T>>> snapshots(Function<C, Collection<T>> query) {
         List<CompletableFuture<Collection<Snapshot<T>>>> parts = new ArrayList<>();
         shards.forEach((id, hosted) -> {
             Function<C, Collection<Snapshot<T>>> snapshot = core ->
-                    List.of(new Snapshot<>(id.partition(), hosted.shard().epoch(), question.apply(core)));
+                    List.of(new Snapshot<>(id.partition(), hosted.shard().epoch(), query.apply(core)));
             parts.add(CompletableFuture.supplyAsync(() -> hosted.shard().sample(snapshot), hosted.loop()));
         });
         return joined(parts);

@@ -1,6 +1,6 @@
 package io.lograft.broker.coordinator;
 
-import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * @param <Q> the request type
  * @param <A> the response type
  */
-public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
+public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShard.class);
     private static final int REQUESTS_MAX = 10_000;
     /** While more than this waits for the log, bulky requests are refused. */
@@ -46,27 +46,27 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     }
 
     private final CoordinatorKind<Q, A> kind;
-    private final ShardPartition partition;
-    private final ShardLoop loop;
-    private final Function<ShardInbox<A>, C> cores;
-    private final ShardLogWriter writer;
+    private final CoordinatorPartition partition;
+    private final CoordinatorLoop loop;
+    private final Function<CoordinatorInbox<A>, C> cores;
+    private final CoordinatorLogWriter writer;
     private final Map<Long, Consumer<A>> requests = new HashMap<>();
     private final Deque<Runnable> whenLoaded = new ArrayDeque<>();
-    private final Deque<Waiting<A>> waiting = new ArrayDeque<>();
+    private final Deque<PendingReply<A>> waiting = new ArrayDeque<>();
     private final Deque<Deferred> deferred = new ArrayDeque<>();
     private State state = State.FOLLOWING;
     private int epoch = -1;
-    private ShardLogReader reader;
+    private CoordinatorLogReader reader;
     private C core;
     private Inbox inbox;
     /** The newest change of topics that arrived while loading; null: none. */
-    private BiConsumer<C, ShardTurn<A>> newerTopics;
+    private BiConsumer<C, CoordinatorCallContext<A>> newerTopics;
 
     private long lastRequestId;
     private long tickDueMs = Long.MAX_VALUE;
 
     /** A response that is held until this many batches are committed. */
-    private record Waiting<T>(long batches, long requestId, T reply) {}
+    private record PendingReply<T>(long batches, long requestId, T reply) {}
 
     /**
      * An action of the core that is held until this many batches are committed. Unlike a response, it is never refused.
@@ -83,12 +83,16 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
 
     /** Creates a shard; {@code cores} supplies an empty core each time the partition is loaded. */
     public CoordinatorShard(
-            CoordinatorKind<Q, A> kind, ShardPartition partition, ShardLoop loop, Function<ShardInbox<A>, C> cores) {
+            CoordinatorKind<Q, A> kind,
+            CoordinatorPartition partition,
+            CoordinatorLoop loop,
+            Function<CoordinatorInbox<A>, C> cores) {
         this.kind = kind;
         this.partition = partition;
         this.loop = loop;
         this.cores = cores;
-        this.writer = new ShardLogWriter(partition, loop, this::carryOut, this::batchInDoubt, this::refuseWaiting);
+        this.writer =
+                new CoordinatorLogWriter(partition, loop, this::runEffects, this::batchInDoubt, this::refuseWaiting);
     }
 
     /** Signals that the partition's leader or high watermark may have changed. Callable from any thread. */
@@ -97,7 +101,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     }
 
     private void checkPartition() {
-        ReadView view = partition.view();
+        ReplicaReadView view = partition.view();
         if (!view.isLeader()) {
             if (state != State.FOLLOWING) {
                 LOG.info("{}: no longer coordinates {}", partition.name(), contents());
@@ -146,7 +150,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         writer.begin(leaderEpoch);
         inbox = new Inbox();
         core = cores.apply(inbox);
-        reader = new ShardLogReader(partition, partition.logEndOffset(), core);
+        reader = new CoordinatorLogReader(partition, partition.logEndOffset(), core);
         load();
     }
 
@@ -180,12 +184,12 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
                 epoch,
                 reader.recordCount());
         reader = null;
-        core.loaded(new Turn());
+        core.loaded(new CallContext());
         if (newerTopics != null) {
-            newerTopics.accept(core, new Turn());
+            newerTopics.accept(core, new CallContext());
             newerTopics = null;
         }
-        carryOut();
+        runEffects();
         scheduleTick(core.nextDeadlineMs());
         List<Runnable> late = List.copyOf(whenLoaded);
         whenLoaded.clear();
@@ -195,11 +199,11 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     /**
      * Handles a request. The reply is delivered once, on the loop.
      *
-     * @param gone completes when the request's connection closes
+     * @param disconnected completes when the request's connection closes
      */
-    public void handle(Q request, CompletableFuture<Void> gone, Consumer<A> reply) {
+    public void handle(Q request, CompletableFuture<Void> disconnected, Consumer<A> reply) {
         if (state == State.LOADING) {
-            whenLoaded(() -> handle(request, gone, reply), reply);
+            whenLoaded(() -> handle(request, disconnected, reply), reply);
             return;
         }
         if (state == State.FOLLOWING) {
@@ -220,9 +224,9 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         }
         long id = ++lastRequestId;
         requests.put(id, reply);
-        var unused = gone.thenRun(() -> loop.execute(() -> abandoned(request, id)));
-        core.handle(id, request, new Turn());
-        carryOut();
+        var unused = disconnected.thenRun(() -> loop.execute(() -> abandoned(request, id)));
+        core.handle(id, request, new CallContext());
+        runEffects();
         scheduleTick(core.nextDeadlineMs(request));
     }
 
@@ -230,36 +234,36 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
      * Handles a request like {@link #handle}, but refuses it if the shard has not reached this leader epoch and might
      * return stale state.
      */
-    public void handleAsOf(int leaderEpoch, Q request, CompletableFuture<Void> gone, Consumer<A> reply) {
+    public void handleAsOf(int leaderEpoch, Q request, CompletableFuture<Void> disconnected, Consumer<A> reply) {
         if (state == State.FOLLOWING || epoch < leaderEpoch) {
             reply.accept(kind.refusal(
                     ErrorCode.NOT_COORDINATOR,
                     partition.name() + " is led in epoch " + leaderEpoch + ", and not here or not yet"));
         } else {
-            handle(request, gone, reply);
+            handle(request, disconnected, reply);
         }
     }
 
     private void abandoned(Q request, long requestId) {
         if (state == State.ACTIVE && requests.containsKey(requestId)) {
-            core.abandoned(requestId, request, new Turn());
-            carryOut();
+            core.abandoned(requestId, request, new CallContext());
+            runEffects();
             scheduleTick(core.nextDeadlineMs(request));
         }
     }
 
     /** Runs a read-only query once the core is loaded. The result is empty if another broker leads by then. */
-    public <T> void collect(Function<C, Collection<T>> question, Consumer<Collection<T>> reply) {
+    public <T> void collect(Function<C, Collection<T>> query, Consumer<Collection<T>> reply) {
         if (state == State.LOADING && whenLoaded.size() < REQUESTS_MAX) {
-            whenLoaded.add(() -> collect(question, reply));
+            whenLoaded.add(() -> collect(query, reply));
         } else {
-            reply.accept(sample(question));
+            reply.accept(sample(query));
         }
     }
 
     /** Runs a read-only query now. Unlike {@link #collect}, the result is empty while the core is loading. */
-    public <T> Collection<T> sample(Function<C, Collection<T>> question) {
-        return state == State.ACTIVE ? question.apply(core) : List.of();
+    public <T> Collection<T> sample(Function<C, Collection<T>> query) {
+        return state == State.ACTIVE ? query.apply(core) : List.of();
     }
 
     /** The leader epoch in which the core was loaded. */
@@ -292,7 +296,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
      * Notifies the core that topics or partitions were added or removed. Of the changes during loading, only the last
      * is delivered.
      */
-    public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
+    public void topicsChanged(BiConsumer<C, CoordinatorCallContext<A>> change) {
         if (state == State.ACTIVE) {
             run(turn -> change.accept(core, turn));
         } else if (state == State.LOADING) {
@@ -300,9 +304,9 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         }
     }
 
-    private void run(Consumer<ShardTurn<A>> event) {
-        event.accept(new Turn());
-        carryOut();
+    private void run(Consumer<CoordinatorCallContext<A>> event) {
+        event.accept(new CallContext());
+        runEffects();
         scheduleTick(core.nextDeadlineMs());
     }
 
@@ -321,17 +325,17 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         run(core::tick);
     }
 
-    private void carryOut() {
+    private void runEffects() {
         writer.send();
         while (!deferred.isEmpty() && deferred.peekFirst().batches() <= writer.committedBatches()) {
             deferred.pollFirst().action().run();
         }
-        answer();
+        sendCommittedReplies();
     }
 
-    private void answer() {
+    private void sendCommittedReplies() {
         while (!waiting.isEmpty() && waiting.peekFirst().batches() <= writer.committedBatches()) {
-            Waiting<A> next = waiting.pollFirst();
+            PendingReply<A> next = waiting.pollFirst();
             Consumer<A> reply = requests.remove(next.requestId());
             if (reply == null) {
                 throw new IllegalStateException(
@@ -350,7 +354,7 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
                 ErrorCode.COORDINATOR_NOT_AVAILABLE,
                 partition.name() + ", which stores the " + kind.topic().keyName() + ", cannot be written now: " + code
                         + ": " + message);
-        List<Waiting<A>> late = List.copyOf(waiting);
+        List<PendingReply<A>> late = List.copyOf(waiting);
         waiting.clear();
         late.forEach(next -> requests.remove(next.requestId()).accept(refused));
     }
@@ -373,15 +377,15 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         stop(ErrorCode.NOT_COORDINATOR, partition.name() + " is no longer here");
     }
 
-    private final class Inbox implements ShardInbox<A> {
+    private final class Inbox implements CoordinatorInbox<A> {
         private volatile boolean isCurrent = true;
 
         @Override
-        public void post(Consumer<ShardTurn<A>> event) {
+        public void post(Consumer<CoordinatorCallContext<A>> event) {
             loop.execute(() -> deliver(event));
         }
 
-        private void deliver(Consumer<ShardTurn<A>> event) {
+        private void deliver(Consumer<CoordinatorCallContext<A>> event) {
             if (isCurrent && state == State.LOADING) {
                 whenLoaded.add(() -> deliver(event));
             } else if (isCurrent) {
@@ -395,8 +399,8 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         }
     }
 
-    /** Queues the effects of one call; {@link #carryOut} starts them after the core has returned. */
-    private final class Turn implements ShardTurn<A> {
+    /** Queues the effects of one call; {@link #runEffects} starts them after the core has returned. */
+    private final class CallContext implements CoordinatorCallContext<A> {
         private final long nowMs = loop.clock().nowMs();
         private final long wallMs = loop.clock().wallMs();
         private final boolean isWallSound = loop.isClockSound();
@@ -417,18 +421,18 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         }
 
         @Override
-        public void append(List<ShardRecord> records) {
+        public void append(List<CoordinatorRecord> records) {
             writer.append(records);
         }
 
         @Override
-        public void appendWhole(List<ShardRecord> records) {
-            writer.appendWhole(records);
+        public void appendAtomically(List<CoordinatorRecord> records) {
+            writer.appendAtomically(records);
         }
 
         @Override
         public void reply(long requestId, A reply) {
-            waiting.addLast(new Waiting<>(writer.lastBatch(), requestId, reply));
+            waiting.addLast(new PendingReply<>(writer.lastBatch(), requestId, reply));
         }
 
         @Override

@@ -1,10 +1,10 @@
 package io.lograft.broker.coordinator;
 
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.transport.Destination;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -76,35 +76,35 @@ public final class CoordinatorTopic {
     }
 
     /** Finds the coordinator of a key, and creates the topic first if needed. Never completes exceptionally. */
-    public CompletableFuture<Destination> find(String key) {
+    public CompletableFuture<LeaderLookupResult> find(String key) {
         return createIfAbsent().thenApply(refusal -> refusal.orElseGet(() -> locate(key)));
     }
 
     /** Creates the topic if it is missing, and returns the error if that fails. Never completes exceptionally. */
-    public CompletableFuture<Optional<Destination>> createIfAbsent() {
+    public CompletableFuture<Optional<LeaderLookupResult>> createIfAbsent() {
         ClusterImage now = image.get();
         if (now.topic(topic.topicName()).isPresent() || !topic.isReservedIn(now.metadataVersion())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         String notYet = topic.contents() + " cannot be stored yet: ";
         return create().thenApply(reply -> reply.isOk()
-                        ? Optional.<Destination>empty()
+                        ? Optional.<LeaderLookupResult>empty()
                         : Optional.of(unavailable(notYet + topic.topicName() + " cannot be created (" + reply.error()
                                 + "): " + reply.message())))
                 .exceptionally(failure -> Optional.of(unavailable(notYet + failure.getMessage())));
     }
 
     /** Returns the coordinator of a key according to local metadata. Does not create the topic. */
-    public Destination locate(String key) {
+    public LeaderLookupResult locate(String key) {
         return leader(count -> partitionOf(key, count), topic.keyName() + " '" + key + "'");
     }
 
     /** Returns the coordinator of a partition according to local metadata. Does not create the topic. */
-    public Destination leaderOf(int partition) {
+    public LeaderLookupResult leaderOf(int partition) {
         return leader(count -> partition, "number " + partition);
     }
 
-    private Destination leader(IntUnaryOperator partitionByCount, String subject) {
+    private LeaderLookupResult leader(IntUnaryOperator partitionByCount, String subject) {
         ClusterImage now = image.get();
         Optional<TopicImage> found = in(now, topic);
         if (now.clusterId().isEmpty()) {
@@ -112,24 +112,24 @@ public final class CoordinatorTopic {
         }
         // Asking again helps in neither case, so clients get an error that they show instead of retrying.
         if (!topic.isReservedIn(now.metadataVersion())) {
-            return new Destination.Missing(ErrorCode.INVALID_REQUEST, topic.refusalBeforeUpgrade());
+            return new LeaderLookupResult.Missing(ErrorCode.INVALID_REQUEST, topic.refusalBeforeUpgrade());
         }
         if (found.isEmpty() && now.topic(topic.topicName()).isPresent()) {
-            return new Destination.Missing(ErrorCode.INVALID_REQUEST, topic.nameTaken());
+            return new LeaderLookupResult.Missing(ErrorCode.INVALID_REQUEST, topic.nameTaken());
         }
         return found.flatMap(stored -> stored.partition(
                         partitionByCount.applyAsInt(stored.partitions().size())))
                 .filter(PartitionImage::hasLeader)
-                .<Destination>map(partition -> new Destination.Found(new BrokerId(partition.leader())))
+                .<LeaderLookupResult>map(partition -> new LeaderLookupResult.Found(new BrokerId(partition.leader())))
                 .orElseGet(() ->
                         unavailable("the partition of " + topic.topicName() + " of " + subject + " has no leader now"));
     }
 
-    private static Destination unavailable(String message) {
-        return new Destination.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, message);
+    private static LeaderLookupResult unavailable(String message) {
+        return new LeaderLookupResult.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, message);
     }
 
-    private CompletableFuture<CommandReply> create() {
+    private CompletableFuture<MetadataCommandReply> create() {
         ClusterImage now = image.get();
         TopicDefaults usual = settings.defaults();
         int wanted = Math.clamp(now.replicaBrokers().size(), 1, settings.replicationFactor());
@@ -157,6 +157,6 @@ public final class CoordinatorTopic {
         // Two brokers may race to create the topic, so "already exists" is a success.
         return controller
                 .submit(command)
-                .thenApply(reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? CommandReply.OK : reply);
+                .thenApply(reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? MetadataCommandReply.OK : reply);
     }
 }

@@ -19,14 +19,14 @@ final class CommittedOffsets {
     private static final int GROUP_BYTES = 300;
     private static final int OFFSET_BYTES = 180;
 
-    private final Map<String, SortedMap<PartitionId, Kept>> byGroup = new HashMap<>();
+    private final Map<String, SortedMap<PartitionId, StoredOffset>> byGroup = new HashMap<>();
     private long offsetBytes;
 
     /**
      * An offset with its monotonic commit time {@code decidedMs}, which is Long.MIN_VALUE if an earlier coordinator
      * accepted it.
      */
-    record Kept(CommittedOffset committed, long decidedMs) {
+    record StoredOffset(CommittedOffset committed, long decidedMs) {
         /** True if the commit was at these times or before, by both clocks. */
         boolean isOlderThan(long wallBoundMs, long boundMs) {
             return committed.committedAtMs() <= wallBoundMs && decidedMs <= boundMs;
@@ -45,7 +45,7 @@ final class CommittedOffsets {
     }
 
     private int sizeOf(String groupId, PartitionId partition) {
-        Kept kept = kept(groupId).get(partition);
+        StoredOffset kept = storedOffsets(groupId).get(partition);
         return kept == null ? 0 : sizeOf(kept.committed().metadata());
     }
 
@@ -58,7 +58,7 @@ final class CommittedOffsets {
                 - sizeOf(record.groupId(), record.partition());
         if (record.committed().isPresent()) {
             byGroup.computeIfAbsent(record.groupId(), id -> new TreeMap<>())
-                    .put(record.partition(), new Kept(record.committed().get(), decidedMs));
+                    .put(record.partition(), new StoredOffset(record.committed().get(), decidedMs));
             return;
         }
         byGroup.computeIfPresent(record.groupId(), (id, offsets) -> {
@@ -79,11 +79,11 @@ final class CommittedOffsets {
     /** Returns a copy of the group's offsets. */
     SortedMap<PartitionId, CommittedOffset> of(String groupId) {
         SortedMap<PartitionId, CommittedOffset> copy = new TreeMap<>();
-        kept(groupId).forEach((partition, kept) -> copy.put(partition, kept.committed()));
+        storedOffsets(groupId).forEach((partition, kept) -> copy.put(partition, kept.committed()));
         return copy;
     }
 
-    private SortedMap<PartitionId, Kept> kept(String groupId) {
+    private SortedMap<PartitionId, StoredOffset> storedOffsets(String groupId) {
         return byGroup.getOrDefault(groupId, Collections.emptySortedMap());
     }
 
@@ -93,15 +93,15 @@ final class CommittedOffsets {
     }
 
     /** Returns tombstones for the offsets of the matching partitions. */
-    List<GroupRecord> removalOf(String groupId, Predicate<PartitionId> isTo) {
-        return removal(groupId, (partition, kept) -> isTo.test(partition));
+    List<GroupRecord> removalOf(String groupId, Predicate<PartitionId> shouldRemove) {
+        return removal(groupId, (partition, kept) -> shouldRemove.test(partition));
     }
 
     /** The records that remove the offsets for which the condition holds. */
-    List<GroupRecord> removal(String groupId, BiPredicate<PartitionId, Kept> isTo) {
+    List<GroupRecord> removal(String groupId, BiPredicate<PartitionId, StoredOffset> shouldRemove) {
         List<GroupRecord> records = new ArrayList<>();
-        kept(groupId).forEach((partition, kept) -> {
-            if (isTo.test(partition, kept)) {
+        storedOffsets(groupId).forEach((partition, kept) -> {
+            if (shouldRemove.test(partition, kept)) {
                 records.add(new Offset(groupId, partition, Optional.empty()));
             }
         });
@@ -124,10 +124,10 @@ final class CommittedOffsets {
      * The records that lower offsets to where a restored topic continues, so that no new record is skipped. They are
      * lowered while the topic is deleted, or else by the first coordinator that sees it restored.
      */
-    List<GroupRecord> loweringOfDeleted(TopicCatalog topics) {
+    List<GroupRecord> lowerOffsetsOfDeletedTopics(TopicCatalog topics) {
         List<GroupRecord> records = new ArrayList<>();
         for (String groupId : groups()) {
-            kept(groupId).forEach((partition, kept) -> {
+            storedOffsets(groupId).forEach((partition, kept) -> {
                 Offset stored = new Offset(groupId, partition, Optional.of(kept.committed()));
                 Offset lowered = lowered(stored, topics);
                 if (!lowered.equals(stored)) {

@@ -27,7 +27,7 @@ final class GroupExpiry {
     private final GroupSettings settings;
     private final SortedMap<String, Group> groups;
     private final CommittedOffsets offsets;
-    private final PendingOffsets pending;
+    private final PendingTransactionalOffsets pending;
 
     private final ExpiredGroups expired = new ExpiredGroups();
 
@@ -37,7 +37,10 @@ final class GroupExpiry {
     private long dueMs = Long.MAX_VALUE;
 
     GroupExpiry(
-            GroupSettings settings, SortedMap<String, Group> groups, CommittedOffsets offsets, PendingOffsets pending) {
+            GroupSettings settings,
+            SortedMap<String, Group> groups,
+            CommittedOffsets offsets,
+            PendingTransactionalOffsets pending) {
         this.settings = settings;
         this.groups = groups;
         this.offsets = offsets;
@@ -89,7 +92,7 @@ final class GroupExpiry {
             context.append(expiredOffsets(groupId, context));
         }
         for (String groupId : List.copyOf(groups.keySet())) {
-            if (isForgotten(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId) && !pending.hasAny(groupId)) {
+            if (isExpired(groupId, wallBoundMs, boundMs) && !offsets.hasAny(groupId) && !pending.hasAny(groupId)) {
                 context.append(removal(groupId));
             }
         }
@@ -118,7 +121,7 @@ final class GroupExpiry {
                 return false;
             }
             if (group == null || group.isEmpty()) {
-                return group == null || ownMs > 0 || isForgotten(groupId, wallBoundMs, boundMs);
+                return group == null || ownMs > 0 || isExpired(groupId, wallBoundMs, boundMs);
             }
             return isUnread.computeIfAbsent(partition.topic(), topic -> isUnsubscribed(groupId, topic, context));
         });
@@ -133,7 +136,7 @@ final class GroupExpiry {
                 && group.describe().isStable();
     }
 
-    private boolean isForgotten(String groupId, long wallBoundMs, long boundMs) {
+    private boolean isExpired(String groupId, long wallBoundMs, long boundMs) {
         Group group = groups.get(groupId);
         return group.isEmpty()
                 && group.emptySinceMs() <= wallBoundMs

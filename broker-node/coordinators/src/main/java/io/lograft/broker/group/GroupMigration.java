@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * Decides when a non-empty group migrates between the classic and the consumer (KIP-848) protocol. It is upgraded when
- * the first member of the consumer protocol joins, and downgraded when the last one leaves. {@link ProtocolChange}
- * builds the records.
+ * the first member of the consumer protocol joins, and downgraded when the last one leaves.
+ * {@link GroupProtocolConverter} builds the records.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -44,7 +44,7 @@ final class GroupMigration {
         if (!context.topics().supports(Feature.GROUP_MIGRATION)) {
             return inconsistent(request, group, NEEDS_UPGRADE);
         }
-        return context.settings().migration() == MigrationPolicy.DISABLED
+        return context.settings().migration() == GroupMigrationPolicy.DISABLED
                 ? inconsistent(request, group, FORBIDDEN)
                 : Optional.empty();
     }
@@ -63,15 +63,15 @@ final class GroupMigration {
         }
         Optional<Refused> refusal = factory.create(groupId, GroupKind.CONSUMER)
                 .refusalToJoin(request, context.settings())
-                .or(() -> notNow(group.describe(), request, context.settings()));
+                .or(() -> refusalIfFullOrRebalancing(group.describe(), request, context.settings()));
         if (refusal.isPresent()) {
             return refusal;
         }
-        return switch (ProtocolChange.upgrade(
+        return switch (GroupProtocolConverter.upgrade(
                 (GroupRecord.ClassicGroup) group.snapshot(context).getFirst(), context)) {
-            case ProtocolChange.Upgrade.Impossible impossible ->
+            case GroupProtocolConverter.Upgrade.Impossible impossible ->
                 inconsistent(request, group, "it cannot change while it has members: " + impossible.reason());
-            case ProtocolChange.Upgrade.Possible possible -> {
+            case GroupProtocolConverter.Upgrade.Possible possible -> {
                 change(groupId, possible.records(), context);
                 yield Optional.empty();
             }
@@ -96,7 +96,8 @@ final class GroupMigration {
     }
 
     /** During a rebalance the coordinator does not know which member reads which partition. */
-    private static Optional<Refused> notNow(GroupOverview group, ConsumerHeartbeat request, GroupSettings settings) {
+    private static Optional<Refused> refusalIfFullOrRebalancing(
+            GroupOverview group, ConsumerHeartbeat request, GroupSettings settings) {
         if (!hasInstanceOf(group, request.identity()) && group.members().size() >= settings.membersMax()) {
             return Optional.of(Refused.groupFull(group.groupId(), settings.membersMax()));
         }
@@ -113,7 +114,7 @@ final class GroupMigration {
         if (group != null
                 && group.kind() == GroupKind.CONSUMER
                 && context.settings().migration().allowsDowngrade()) {
-            ProtocolChange.downgrade(group.snapshot(context), context)
+            GroupProtocolConverter.downgrade(group.snapshot(context), context)
                     .ifPresent(records -> change(groupId, records, context));
         }
     }

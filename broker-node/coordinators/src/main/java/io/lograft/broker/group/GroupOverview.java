@@ -74,8 +74,8 @@ public record GroupOverview(
             MemberIdentity identity,
             int memberEpoch,
             long joinedAtMs,
-            Bytes metadata,
-            Bytes assignment,
+            OpaqueBytes metadata,
+            OpaqueBytes assignment,
             List<GroupRecord.HeldPartition> owned,
             Subscription subscription,
             List<PartitionId> target) {

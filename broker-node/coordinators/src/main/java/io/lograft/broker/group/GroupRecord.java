@@ -117,9 +117,9 @@ public sealed interface GroupRecord {
      */
     record ClassicMemberState(
             MemberIdentity identity,
-            Timeouts timeouts,
+            GroupMemberTimeouts timeouts,
             List<GroupRequest.Protocol> protocols,
-            Bytes assignment,
+            OpaqueBytes assignment,
             long joinedAtMs,
             int consumerEpoch) {
         public ClassicMemberState {
@@ -128,9 +128,9 @@ public sealed interface GroupRecord {
 
         public ClassicMemberState(
                 MemberIdentity identity,
-                Timeouts timeouts,
+                GroupMemberTimeouts timeouts,
                 List<GroupRequest.Protocol> protocols,
-                Bytes assignment,
+                OpaqueBytes assignment,
                 long joinedAtMs) {
             this(identity, timeouts, protocols, assignment, joinedAtMs, 0);
         }
@@ -156,11 +156,11 @@ public sealed interface GroupRecord {
      */
     record ConsumerMemberState(
             MemberIdentity identity,
-            Timeouts timeouts,
+            GroupMemberTimeouts timeouts,
             Subscription subscription,
             int memberEpoch,
             long joinedAtMs,
-            Holdings holdings,
+            CurrentAssignment holdings,
             boolean isAway,
             List<GroupRequest.Protocol> classicProtocols) {
         public ConsumerMemberState {
@@ -170,11 +170,11 @@ public sealed interface GroupRecord {
         /** A member of the consumer protocol. */
         public ConsumerMemberState(
                 MemberIdentity identity,
-                Timeouts timeouts,
+                GroupMemberTimeouts timeouts,
                 Subscription subscription,
                 int memberEpoch,
                 long joinedAtMs,
-                Holdings holdings,
+                CurrentAssignment holdings,
                 boolean isAway) {
             this(identity, timeouts, subscription, memberEpoch, joinedAtMs, holdings, isAway, List.of());
         }
@@ -190,10 +190,10 @@ public sealed interface GroupRecord {
      * @param assigned partitions that it may read
      * @param revoking partitions that it was told to give up and has not given up yet
      */
-    record Holdings(List<HeldPartition> assigned, List<HeldPartition> revoking) {
-        public static final Holdings NONE = new Holdings(List.of(), List.of());
+    record CurrentAssignment(List<HeldPartition> assigned, List<HeldPartition> revoking) {
+        public static final CurrentAssignment NONE = new CurrentAssignment(List.of(), List.of());
 
-        public Holdings {
+        public CurrentAssignment {
             assigned = List.copyOf(assigned);
             revoking = List.copyOf(revoking);
         }

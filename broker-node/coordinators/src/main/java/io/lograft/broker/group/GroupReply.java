@@ -13,7 +13,7 @@ import java.util.SortedMap;
 public sealed interface GroupReply {
 
     /** Refused; nothing changed. */
-    record Refused(Failure failure, Optional<RefusalReason> reason) implements GroupReply, FailedResult {
+    record Refused(Failure failure, Optional<GroupErrorReason> reason) implements GroupReply, FailedResult {
         public Refused(Failure failure) {
             this(failure, Optional.empty());
         }
@@ -25,7 +25,7 @@ public sealed interface GroupReply {
         /** Returns the error for a new member of a full group. */
         public static Refused groupFull(String groupId, int membersMax) {
             return new Refused(ErrorCode.BUSY, "group '" + groupId + "' is full: group.max.size is " + membersMax)
-                    .because(RefusalReason.GROUP_FULL);
+                    .because(GroupErrorReason.GROUP_FULL);
         }
 
         /** Returns the error for a share group request that names a consumer group. */
@@ -36,7 +36,7 @@ public sealed interface GroupReply {
                             + " delete that group");
         }
 
-        public Refused because(RefusalReason why) {
+        public Refused because(GroupErrorReason why) {
             return new Refused(failure, Optional.of(why));
         }
     }
@@ -61,10 +61,10 @@ public sealed interface GroupReply {
     }
 
     /** A member in the join response to the group's leader. */
-    record JoinedMember(String memberId, String instanceId, Bytes metadata) {}
+    record JoinedMember(String memberId, String instanceId, OpaqueBytes metadata) {}
 
     /** The response to Sync. */
-    record Synced(Bytes assignment) implements GroupReply {}
+    record Synced(OpaqueBytes assignment) implements GroupReply {}
 
     /** The response to ConsumerHeartbeat and ShareHeartbeat: the partitions that the member may read now. */
     record Assigned(int memberEpoch, Set<PartitionId> assignment, int heartbeatIntervalMs) implements GroupReply {
@@ -81,7 +81,7 @@ public sealed interface GroupReply {
     }
 
     /** The outcome for one offset; {@link ErrorCode#NONE}: it is committed, or deleted. */
-    record CommitResult(PartitionId partition, ErrorCode code, String message, Optional<RefusalReason> reason) {
+    record CommitResult(PartitionId partition, ErrorCode code, String message, Optional<GroupErrorReason> reason) {
         public CommitResult(PartitionId partition, ErrorCode code, String message) {
             this(partition, code, message, Optional.empty());
         }

@@ -19,7 +19,7 @@ public sealed interface GroupRequest {
     record Join(
             String groupId,
             MemberIdentity identity,
-            Timeouts timeouts,
+            GroupMemberTimeouts timeouts,
             String protocolType,
             List<Protocol> protocols,
             String promisedId)
@@ -31,7 +31,7 @@ public sealed interface GroupRequest {
         public Join(
                 String groupId,
                 MemberIdentity identity,
-                Timeouts timeouts,
+                GroupMemberTimeouts timeouts,
                 String protocolType,
                 List<Protocol> protocols) {
             this(groupId, identity, timeouts, protocolType, protocols, "");
@@ -39,7 +39,7 @@ public sealed interface GroupRequest {
     }
 
     /** An assignment strategy that a classic member supports. Members list them in order of preference. */
-    record Protocol(String name, Bytes metadata) {
+    record Protocol(String name, OpaqueBytes metadata) {
         /** The first protocol of the first offer that all offers have. */
         public static Optional<String> firstInCommon(List<List<Protocol>> offers) {
             Set<String> names = new LinkedHashSet<>(names(offers.getFirst()));
@@ -69,7 +69,7 @@ public sealed interface GroupRequest {
     }
 
     /** The assignment that the leader of a classic group gives to a member. */
-    record Assignment(String memberId, Bytes assignment) {}
+    record Assignment(String memberId, OpaqueBytes assignment) {}
 
     /** Heartbeat of the classic protocol. */
     record Heartbeat(String groupId, MemberRef member) implements GroupRequest {}
@@ -80,7 +80,7 @@ public sealed interface GroupRequest {
     /**
      * ConsumerGroupHeartbeat of KIP-848, where the coordinator assigns partitions.
      *
-     * @param memberEpoch {@link #JOINING}, {@link #LEAVING}, {@link #LEAVING_FOR_A_WHILE}, or the epoch of the last
+     * @param memberEpoch {@link #JOINING}, {@link #LEAVING}, {@link #LEAVING_TEMPORARILY}, or the epoch of the last
      *     response
      * @param owned the partitions that the member has not given up
      * @param maxWaitMs how long the response may be held while nothing changes
@@ -90,7 +90,7 @@ public sealed interface GroupRequest {
             String groupId,
             MemberIdentity identity,
             int memberEpoch,
-            Timeouts timeouts,
+            GroupMemberTimeouts timeouts,
             Subscription subscription,
             Set<PartitionId> owned,
             long maxWaitMs,
@@ -98,7 +98,7 @@ public sealed interface GroupRequest {
             implements GroupRequest {
         public static final int JOINING = 0;
         public static final int LEAVING = -1;
-        public static final int LEAVING_FOR_A_WHILE = -2;
+        public static final int LEAVING_TEMPORARILY = -2;
 
         /** The fields that a member may leave out. */
         public enum Part {
@@ -120,7 +120,7 @@ public sealed interface GroupRequest {
                 String groupId,
                 MemberIdentity identity,
                 int memberEpoch,
-                Timeouts timeouts,
+                GroupMemberTimeouts timeouts,
                 Subscription subscription,
                 Set<PartitionId> owned,
                 long maxWaitMs) {
@@ -143,12 +143,12 @@ public sealed interface GroupRequest {
     /**
      * The rules by which an offset commit is validated.
      *
-     * @param areKafkas true to accept what Kafka's clients rely on and the native API refuses: a negative offset, ids
-     *     that come with a negative generation to an empty group, and any partition from a member with its current
-     *     epoch
+     * @param isKafkaCompatible true to accept what Kafka's clients rely on and the native API refuses: a negative
+     *     offset, ids that come with a negative generation to an empty group, and any partition from a member with its
+     *     current epoch
      * @param retentionMs how long the offsets are kept; 0 for {@code offsets.retention.minutes}
      */
-    record CommitRules(boolean areKafkas, long retentionMs) {
+    record CommitRules(boolean isKafkaCompatible, long retentionMs) {
         public static final CommitRules NATIVE = new CommitRules(false, 0);
 
         public static CommitRules ofKafka(long retentionMs) {

@@ -29,7 +29,7 @@ public record GroupSettings(
         int generationBytesMax,
         int consumerSessionMs,
         int consumerHeartbeatMs,
-        MigrationPolicy migration) {
+        GroupMigrationPolicy migration) {
     private static final int GENERATION_BYTES_LEAST = 1 << 20;
     private static final int GENERATION_BYTES_MOST = 8 << 20;
     private static final int CONSUMER_SESSION_MS = 45_000;
@@ -66,6 +66,6 @@ public record GroupSettings(
                 GENERATION_BYTES_LEAST,
                 CONSUMER_SESSION_MS,
                 CONSUMER_HEARTBEAT_MS,
-                MigrationPolicy.BIDIRECTIONAL);
+                GroupMigrationPolicy.BIDIRECTIONAL);
     }
 }

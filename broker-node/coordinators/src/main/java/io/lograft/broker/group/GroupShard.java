@@ -44,15 +44,15 @@ public final class GroupShard {
     private final UnaryOperator<String> memberIds;
     private final SortedMap<String, Group> groups = new TreeMap<>();
     private final CommittedOffsets offsets = new CommittedOffsets();
-    private final PendingOffsets pending = new PendingOffsets();
-    private final TransactionMarkers markers = new TransactionMarkers(pending);
-    private final OutputTopics outputs = new OutputTopics();
-    private final HeldRequests held = new HeldRequests(pending);
-    private final MemberSizes memberSizes = new MemberSizes();
+    private final PendingTransactionalOffsets pending = new PendingTransactionalOffsets();
+    private final GroupTransactionMarkerHandler markers = new GroupTransactionMarkerHandler(pending);
+    private final GroupOutputTopics outputs = new GroupOutputTopics();
+    private final DelayedOffsetRequests held = new DelayedOffsetRequests(pending);
+    private final GroupMemberSizeEstimator memberSizes = new GroupMemberSizeEstimator();
     private final GroupExpiry expiry;
     private final GroupMigration migration;
     private final GroupViews views;
-    private final DeletionHandler deletions;
+    private final GroupDeletionHandler deletions;
 
     private TopicCatalog topics;
     private long pausedUntilMs = Long.MIN_VALUE;
@@ -73,7 +73,7 @@ public final class GroupShard {
         Map<String, Group> byId = Collections.unmodifiableMap(groups);
         this.migration = new GroupMigration(byId, factory);
         this.views = new GroupViews(byId, offsets, pending, outputs);
-        this.deletions = new DeletionHandler(byId, offsets, pending, outputs, expiry, views);
+        this.deletions = new GroupDeletionHandler(byId, offsets, pending, outputs, expiry, views);
     }
 
     /** Applies a record that was loaded from the partition. */
@@ -114,12 +114,12 @@ public final class GroupShard {
 
     /** Starts serving, after all records have been replayed. */
     public void loaded(Clocks now, List<GroupEffect> effects) {
-        Turn turn = new Turn(now, effects);
+        CallContext context = new CallContext(now, effects);
         for (String groupId : List.copyOf(groups.keySet())) {
-            groups.get(groupId).loaded(turn);
-            migration.downgradeIfDue(groupId, turn);
+            groups.get(groupId).loaded(context);
+            migration.downgradeIfDue(groupId, context);
         }
-        turn.append(offsets.loweringOfDeleted(topics));
+        context.append(offsets.lowerOffsetsOfDeletedTopics(topics));
         expiry.start(now);
         markers.start(now.nowMs());
     }
@@ -138,7 +138,7 @@ public final class GroupShard {
         return (long) GROUP_BYTES * groups.size() + memberSizes.sizeBytes() + offsets.sizeBytes();
     }
 
-    public GroupGrowth growthBy(GroupRequest request) {
+    public GroupMemoryGrowth growthBy(GroupRequest request) {
         boolean adds = switch (request) {
             case CommitOffsets commit -> offsets.growsBy(commit);
             case GroupRequest.CommitInTransaction commit -> offsets.growsBy(commit.commit());
@@ -150,59 +150,62 @@ public final class GroupShard {
             default -> false;
         };
         if (!adds) {
-            return GroupGrowth.NONE;
+            return GroupMemoryGrowth.NONE;
         }
-        return views.exists(request.groupId()) ? GroupGrowth.MEMBER_OR_OFFSET : GroupGrowth.NEW_GROUP;
+        return views.exists(request.groupId()) ? GroupMemoryGrowth.MEMBER_OR_OFFSET : GroupMemoryGrowth.NEW_GROUP;
     }
 
     /** Handles a request, and adds the resulting appends and replies to {@code effects}. */
     public void handle(long requestId, GroupRequest request, Clocks now, List<GroupEffect> effects) {
-        Turn turn = new Turn(now, effects);
+        CallContext context = new CallContext(now, effects);
         Optional<GroupReply.Refused> badId = checkId(request.groupId());
         if (badId.isPresent()) {
-            turn.reply(requestId, badId.get());
+            context.reply(requestId, badId.get());
             return;
         }
         if (!held.hold(requestId, request, now.nowMs())) {
-            decide(requestId, request, turn);
+            decide(requestId, request, context);
         }
-        if (turn.hasAppended) {
-            releaseHeld(turn);
+        if (context.hasAppended) {
+            releaseHeld(context);
         }
     }
 
-    private void releaseHeld(Turn turn) {
-        held.release(turn.nowMs()).forEach(waited -> decide(waited.requestId(), waited.request(), turn));
+    private void releaseHeld(CallContext context) {
+        held.release(context.nowMs()).forEach(waited -> decide(waited.requestId(), waited.request(), context));
     }
 
-    private void decide(long requestId, GroupRequest request, Turn turn) {
+    private void decide(long requestId, GroupRequest request, CallContext context) {
         if (isShareGroup(request.groupId()) && isForConsumerGroups(request)) {
-            turn.refuse(
+            context.refuse(
                     requestId,
                     ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
                     "'" + request.groupId() + "' is a queue (a share group), not a consumer group");
             return;
         }
         switch (request) {
-            case GroupRequest.ToShareGroup share -> dispatchToShareGroup(requestId, share, turn);
+            case GroupRequest.ToShareGroup share -> dispatchToShareGroup(requestId, share, context);
             case CommitOffsets commit ->
-                turn.reply(requestId, CommitHandler.commit(commit, groups.get(commit.groupId()), pending, turn));
+                context.reply(
+                        requestId, OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), pending, context));
             case GroupRequest.CommitInTransaction commit ->
-                turn.reply(
+                context.reply(
                         requestId,
-                        ifUpgraded(() -> CommitHandler.commit(commit, groups.get(commit.groupId()), markers, turn)));
-            case GroupRequest.EndTransaction marker -> turn.reply(requestId, ifUpgraded(() -> end(marker, turn)));
+                        ifUpgraded(() ->
+                                OffsetCommitHandler.commit(commit, groups.get(commit.groupId()), markers, context)));
+            case GroupRequest.EndTransaction marker -> context.reply(requestId, ifUpgraded(() -> end(marker, context)));
             case FetchOffsets fetch ->
-                turn.reply(requestId, new GroupReply.Offsets(views.shownOffsets(fetch.groupId(), topics)));
-            case GroupRequest.FetchStableOffsets fetch -> turn.reply(requestId, views.stableOffsets(fetch, topics));
-            case DeleteOffsets deletion -> turn.reply(requestId, deletions.deleteOffsets(deletion, turn));
-            case Describe describe -> turn.reply(requestId, describe(describe.groupId(), turn));
-            case Delete delete -> turn.reply(requestId, deletions.delete(delete.groupId(), turn));
-            case GroupRequest.ConsumerHeartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CONSUMER, turn);
-            case GroupRequest.Join join -> dispatch(requestId, join, GroupKind.CLASSIC, turn);
-            case GroupRequest.Sync sync -> dispatch(requestId, sync, GroupKind.CLASSIC, turn);
-            case GroupRequest.Heartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CLASSIC, turn);
-            case GroupRequest.Leave leave -> dispatch(requestId, leave, GroupKind.CLASSIC, turn);
+                context.reply(requestId, new GroupReply.Offsets(views.visibleOffsets(fetch.groupId(), topics)));
+            case GroupRequest.FetchStableOffsets fetch -> context.reply(requestId, views.stableOffsets(fetch, topics));
+            case DeleteOffsets deletion -> context.reply(requestId, deletions.deleteOffsets(deletion, context));
+            case Describe describe -> context.reply(requestId, describe(describe.groupId(), context));
+            case Delete delete -> context.reply(requestId, deletions.delete(delete.groupId(), context));
+            case GroupRequest.ConsumerHeartbeat heartbeat ->
+                dispatch(requestId, heartbeat, GroupKind.CONSUMER, context);
+            case GroupRequest.Join join -> dispatch(requestId, join, GroupKind.CLASSIC, context);
+            case GroupRequest.Sync sync -> dispatch(requestId, sync, GroupKind.CLASSIC, context);
+            case GroupRequest.Heartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CLASSIC, context);
+            case GroupRequest.Leave leave -> dispatch(requestId, leave, GroupKind.CLASSIC, context);
         }
     }
 
@@ -224,19 +227,19 @@ public final class GroupShard {
     }
 
     /** Even an empty consumer group keeps its name, because its offsets would be lost otherwise. */
-    private void dispatchToShareGroup(long requestId, GroupRequest.ToShareGroup request, Turn turn) {
+    private void dispatchToShareGroup(long requestId, GroupRequest.ToShareGroup request, CallContext context) {
         String groupId = request.groupId();
         if (isShareGroup(groupId)) {
-            groups.get(groupId).handle(requestId, request, turn);
+            groups.get(groupId).handle(requestId, request, context);
         } else if (!topics.supports(Feature.QUEUES)) {
-            turn.refuse(requestId, ErrorCode.INVALID_REQUEST, InternalTopic.QUEUES.refusalBeforeUpgrade());
+            context.refuse(requestId, ErrorCode.INVALID_REQUEST, InternalTopic.QUEUES.refusalBeforeUpgrade());
         } else if (views.exists(groupId)) {
-            turn.reply(requestId, GroupReply.Refused.noShareGroup(groupId));
+            context.reply(requestId, GroupReply.Refused.noShareGroup(groupId));
         } else {
             Group created = factory.create(groupId, GroupKind.SHARE);
             groups.put(groupId, created);
-            created.handle(requestId, request, turn);
-            if (!turn.hasAppended) {
+            created.handle(requestId, request, context);
+            if (!context.hasAppended) {
                 groups.remove(groupId);
             }
         }
@@ -254,43 +257,43 @@ public final class GroupShard {
     }
 
     /** The outputs come first, so that no offset is ever stored without them. */
-    private GroupReply end(GroupRequest.EndTransaction marker, Turn turn) {
+    private GroupReply end(GroupRequest.EndTransaction marker, CallContext context) {
         List<GroupRecord> records = markers.end(marker);
         if (!records.isEmpty()) {
-            turn.append(outputs.addition(marker, topics));
+            context.append(outputs.addition(marker, topics));
         }
-        turn.append(records.stream()
+        context.append(records.stream()
                 .map(record -> record instanceof Offset offset ? CommittedOffsets.lowered(offset, topics) : record)
                 .toList());
         return GroupReply.Done.INSTANCE;
     }
 
-    private void dispatch(long requestId, GroupRequest request, GroupKind protocol, Turn turn) {
+    private void dispatch(long requestId, GroupRequest request, GroupKind protocol, CallContext context) {
         Group group = groups.get(request.groupId());
         if (group == null || group.isEmpty()) {
-            dispatchToEmpty(requestId, request, protocol, turn);
+            dispatchToEmpty(requestId, request, protocol, context);
             return;
         }
         Optional<GroupReply.Refused> refusal =
-                group.kind() == protocol ? Optional.empty() : migration.admit(request, turn);
+                group.kind() == protocol ? Optional.empty() : migration.admit(request, context);
         if (refusal.isPresent()) {
-            turn.reply(requestId, refusal.get());
+            context.reply(requestId, refusal.get());
             return;
         }
-        groups.get(request.groupId()).handle(requestId, request, turn);
-        if (turn.hasAppended) {
-            migration.downgradeIfDue(request.groupId(), turn);
+        groups.get(request.groupId()).handle(requestId, request, context);
+        if (context.hasAppended) {
+            migration.downgradeIfDue(request.groupId(), context);
         }
     }
 
     /** A group without members takes the protocol of its first member. */
-    private void dispatchToEmpty(long requestId, GroupRequest request, GroupKind kind, Turn turn) {
+    private void dispatchToEmpty(long requestId, GroupRequest request, GroupKind kind, CallContext context) {
         Group group = groups.get(request.groupId());
         // A group that only answers with a refusal leaves nothing durable, and is forgotten if no member joined.
         boolean isKnown = group != null && group.kind() == kind;
         Group addressed = isKnown ? group : factory.create(request.groupId(), kind);
         groups.put(request.groupId(), addressed);
-        addressed.handle(requestId, request, turn);
+        addressed.handle(requestId, request, context);
         if (!isKnown && addressed.isEmpty() && addressed.nextDeadlineMs() == Long.MAX_VALUE) {
             restore(request.groupId(), group);
         }
@@ -304,43 +307,43 @@ public final class GroupShard {
         }
     }
 
-    private GroupReply describe(String groupId, Turn turn) {
+    private GroupReply describe(String groupId, CallContext context) {
         return views.exists(groupId)
                 ? new GroupReply.Described(views.overview(groupId))
-                : expiry.unknown(groupId, turn);
+                : expiry.unknown(groupId, context);
     }
 
     /** The coordinator of a transaction has answered {@link GroupEffect.Resolve}: the transaction has ended. */
     public void resolved(GroupRequest.EndTransaction marker, Clocks now, List<GroupEffect> effects) {
-        Turn turn = new Turn(now, effects);
-        end(marker, turn);
-        releaseHeld(turn);
+        CallContext context = new CallContext(now, effects);
+        end(marker, context);
+        releaseHeld(context);
     }
 
     /** The connection of this request is gone, so no client waits for its answer. */
     public void abandoned(String groupId, long requestId, Clocks now, List<GroupEffect> effects) {
         Group group = groups.get(groupId);
         if (group != null) {
-            group.abandoned(requestId, new Turn(now, effects));
+            group.abandoned(requestId, new CallContext(now, effects));
         }
     }
 
     /** Updates groups and offsets after topics or partitions were added or removed. */
     public void topicsChanged(TopicCatalog now, Clocks clocks, List<GroupEffect> effects) {
         topics = now;
-        Turn turn = new Turn(clocks, effects);
+        CallContext context = new CallContext(clocks, effects);
         for (Group group : List.copyOf(groups.values())) {
-            group.topicsChanged(turn);
+            group.topicsChanged(context);
         }
-        turn.append(offsets.removalOfDeleted(now));
-        turn.append(offsets.loweringOfDeleted(now));
+        context.append(offsets.removalOfDeleted(now));
+        context.append(offsets.lowerOffsetsOfDeletedTopics(now));
         // The transaction may commit its output, and a restored topic must not be read again from an older offset.
-        turn.append(pending.all()
+        context.append(pending.all()
                 .filter(entry -> !now.exists(entry.partition().topic())
                         && now.restorableEnd(entry.partition()).isEmpty())
-                .map(PendingOffsets.Entry::removal)
+                .map(PendingTransactionalOffsets.Entry::removal)
                 .toList());
-        releaseHeld(turn);
+        releaseHeld(context);
     }
 
     /** When {@link #tick} is due for this group; Long.MAX_VALUE for never. */
@@ -368,20 +371,20 @@ public final class GroupShard {
 
     /** Handles due deadlines, such as the expiry of members and offsets. */
     public void tick(Clocks now, List<GroupEffect> effects) {
-        Turn turn = new Turn(now, effects);
+        CallContext context = new CallContext(now, effects);
         for (String groupId : List.copyOf(groups.keySet())) {
             Group group = groups.get(groupId);
             if (group.nextDeadlineMs() <= now.nowMs()) {
-                group.tick(turn);
-                migration.downgradeIfDue(groupId, turn);
+                group.tick(context);
+                migration.downgradeIfDue(groupId, context);
             }
         }
         pausedUntilMs = now.nowMs() + groups.size() / GROUPS_PER_PAUSE_MS;
-        expiry.tick(now, turn);
-        turn.append(outputs.removal(groupId -> !offsets.hasAny(groupId) && !pending.hasAny(groupId)));
-        List<GroupEffect.Resolve> questions = markers.tick(turn);
-        effects.addAll(questions);
-        releaseHeld(turn);
+        expiry.tick(now, context);
+        context.append(outputs.removal(groupId -> !offsets.hasAny(groupId) && !pending.hasAny(groupId)));
+        List<GroupEffect.Resolve> queries = markers.tick(context);
+        effects.addAll(queries);
+        releaseHeld(context);
     }
 
     /** All groups here that have members or offsets, by id. */
@@ -390,13 +393,13 @@ public final class GroupShard {
     }
 
     /** Returns the committed offsets of all groups except share groups. */
-    public Collection<GroupStanding> standings() {
-        return views.standings(topics);
+    public Collection<GroupOffsetsSummary> offsetSummaries() {
+        return views.offsetSummaries(topics);
     }
 
     /** Returns the groups' offsets for a backup, including those of deleted topics that can be restored in full. */
-    public Collection<GroupStanding> standingsToSave() {
-        return views.standingsToSave(topics);
+    public Collection<GroupOffsetsSummary> offsetSummariesForBackup() {
+        return views.offsetSummariesForBackup(topics);
     }
 
     /**
@@ -407,12 +410,12 @@ public final class GroupShard {
     public record Clocks(long nowMs, long wallMs, boolean isWallSound) {}
 
     /** Collects the effects of one call. */
-    private final class Turn implements GroupContext {
+    private final class CallContext implements GroupContext {
         private final Clocks now;
         private final List<GroupEffect> effects;
         private boolean hasAppended;
 
-        Turn(Clocks now, List<GroupEffect> effects) {
+        CallContext(Clocks now, List<GroupEffect> effects) {
             this.now = now;
             this.effects = effects;
         }

@@ -14,10 +14,14 @@ import java.util.stream.Collectors;
 final class GroupViews {
     private final Map<String, Group> groups;
     private final CommittedOffsets offsets;
-    private final PendingOffsets pending;
-    private final OutputTopics outputs;
+    private final PendingTransactionalOffsets pending;
+    private final GroupOutputTopics outputs;
 
-    GroupViews(Map<String, Group> groups, CommittedOffsets offsets, PendingOffsets pending, OutputTopics outputs) {
+    GroupViews(
+            Map<String, Group> groups,
+            CommittedOffsets offsets,
+            PendingTransactionalOffsets pending,
+            GroupOutputTopics outputs) {
         this.groups = groups;
         this.offsets = offsets;
         this.pending = pending;
@@ -37,7 +41,7 @@ final class GroupViews {
     }
 
     /** Returns the group's offsets, except those that are kept only for the restore of a deleted topic. */
-    SortedMap<PartitionId, CommittedOffset> shownOffsets(String groupId, TopicCatalog topics) {
+    SortedMap<PartitionId, CommittedOffset> visibleOffsets(String groupId, TopicCatalog topics) {
         SortedMap<PartitionId, CommittedOffset> shown = offsets.of(groupId);
         shown.keySet().removeIf(partition -> topics.restorableEnd(partition).isPresent());
         return shown;
@@ -45,9 +49,9 @@ final class GroupViews {
 
     GroupReply stableOffsets(GroupRequest.FetchStableOffsets fetch, TopicCatalog topics) {
         return new GroupReply.Offsets(
-                shownOffsets(fetch.groupId(), topics),
+                visibleOffsets(fetch.groupId(), topics),
                 pending.partitions(fetch.groupId()).stream()
-                        .filter(partition -> HeldRequests.concerns(fetch, partition))
+                        .filter(partition -> DelayedOffsetRequests.concerns(fetch, partition))
                         .filter(partition -> topics.restorableEnd(partition).isEmpty())
                         .collect(Collectors.toSet()));
     }
@@ -59,26 +63,27 @@ final class GroupViews {
         return groupIds.stream().map(this::overview).toList();
     }
 
-    Collection<GroupStanding> standings(TopicCatalog topics) {
-        return standings(groupId -> shownOffsets(groupId, topics));
+    Collection<GroupOffsetsSummary> offsetSummaries(TopicCatalog topics) {
+        return offsetSummaries(groupId -> visibleOffsets(groupId, topics));
     }
 
     /**
      * Returns the offsets to back up. They include those of a deleted topic that has lost nothing, because it may be
      * restored before the next backup.
      */
-    Collection<GroupStanding> standingsToSave(TopicCatalog topics) {
-        return standings(groupId -> {
+    Collection<GroupOffsetsSummary> offsetSummariesForBackup(TopicCatalog topics) {
+        return offsetSummaries(groupId -> {
             SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);
             saved.keySet().removeIf(partition -> topics.isCutByRestore(partition));
             return saved;
         });
     }
 
-    private Collection<GroupStanding> standings(Function<String, SortedMap<PartitionId, CommittedOffset>> offsetsOf) {
+    private Collection<GroupOffsetsSummary> offsetSummaries(
+            Function<String, SortedMap<PartitionId, CommittedOffset>> offsetsOf) {
         return list().stream()
                 .filter(group -> group.kind() != GroupKind.SHARE)
-                .map(group -> new GroupStanding(
+                .map(group -> new GroupOffsetsSummary(
                         group.groupId(),
                         group.members().size(),
                         CommittedOffset.positions(offsetsOf.apply(group.groupId())),

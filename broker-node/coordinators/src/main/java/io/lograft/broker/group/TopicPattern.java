@@ -18,12 +18,12 @@ public final class TopicPattern {
     private TopicPattern() {}
 
     /** Why a pattern is invalid, if it is; the empty pattern is valid. */
-    public static Optional<String> mistake(String pattern) {
+    public static Optional<String> validationError(String pattern) {
         if (pattern.length() > LENGTH_MAX) {
             return Optional.of("the topic pattern has " + pattern.length() + " characters, at most " + LENGTH_MAX
                     + " are allowed");
         }
-        long expanded = ExpandedLength.of(pattern, EXPANDED_LENGTH_MAX);
+        long expanded = RegexSizeEstimator.of(pattern, EXPANDED_LENGTH_MAX);
         if (expanded > EXPANDED_LENGTH_MAX) {
             return Optional.of("topic pattern '" + pattern + "' repeats too much: written out it has at least "
                     + expanded + " characters, at most " + EXPANDED_LENGTH_MAX + " are allowed");

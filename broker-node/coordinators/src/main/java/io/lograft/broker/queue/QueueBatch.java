@@ -93,7 +93,7 @@ public final class QueueBatch {
     }
 
     /** Returns the record's due time, 0 if it has no delay, or {@link #UNREADABLE_TIME}. */
-    public long dueMs(int index, ScanRules rules) {
+    public long dueMs(int index, QueueScanSettings rules) {
         if (rules.readsAnyTime() != readsAnyTime) {
             readsAnyTime = rules.readsAnyTime();
             offsetDeltas = null;
@@ -127,9 +127,9 @@ public final class QueueBatch {
             DecodedRecord record = cursor.record();
             offsetDeltas[index] = (int) (record.offset() - header.baseOffset());
             keyHashes[index] = record.hasKey()
-                    ? KeyHashes.of(record.array(), record.keyPosition(), record.keySizeBytes())
-                    : KeyHashes.NO_KEY;
-            DeliveryTime time = record.headerCount() == 0 ? DeliveryTime.NONE : deliverAt(record.headers());
+                    ? QueueKeyHasher.of(record.array(), record.keyPosition(), record.keySizeBytes())
+                    : QueueKeyHasher.NO_KEY;
+            QueueDeliveryTime time = record.headerCount() == 0 ? QueueDeliveryTime.NONE : deliverAt(record.headers());
             long dueMs = time.isUnreadable() ? UNREADABLE_TIME : time.dueMs();
             if (dueMs != 0) {
                 dueTimesMs = dueTimesMs == null ? new long[count] : dueTimesMs;
@@ -139,17 +139,19 @@ public final class QueueBatch {
         // Records that cannot be decoded are delivered without a key, so that they fail where someone sees it.
         for (; index < count; index++) {
             offsetDeltas[index] = index == 0 ? 0 : offsetDeltas[index - 1] + 1;
-            keyHashes[index] = KeyHashes.NO_KEY;
+            keyHashes[index] = QueueKeyHasher.NO_KEY;
         }
     }
 
     /** The last header of the name counts. */
-    private DeliveryTime deliverAt(List<RecordHeader> headers) {
+    private QueueDeliveryTime deliverAt(List<RecordHeader> headers) {
         for (RecordHeader header : headers.reversed()) {
-            if (header.key().equals(ScanRules.DELIVER_AT_HEADER)) {
-                return readsAnyTime ? DeliveryTime.ofAnyForm(header.value()) : DeliveryTime.ofDigits(header.value());
+            if (header.key().equals(QueueScanSettings.DELIVER_AT_HEADER)) {
+                return readsAnyTime
+                        ? QueueDeliveryTime.ofAnyForm(header.value())
+                        : QueueDeliveryTime.ofDigits(header.value());
             }
         }
-        return DeliveryTime.NONE;
+        return QueueDeliveryTime.NONE;
     }
 }

@@ -10,7 +10,7 @@ import io.lograft.model.Backoff;
  * @param deadLetterTopic empty if dead records are only counted
  */
 public record QueuePolicy(
-        ScanRules rules,
+        QueueScanSettings rules,
         Retries retries,
         int leaseMs,
         boolean allowsRenewal,
@@ -22,7 +22,7 @@ public record QueuePolicy(
     public record Retries(int attemptsMax, long backoffMs, long backoffMsMax) {
 
         /** Returns the backoff, which doubles with each failed attempt. */
-        public long pauseMs(int failedAttempts) {
+        public long backoffAfterMs(int failedAttempts) {
             return new Backoff(backoffMs, Math.max(backoffMs, backoffMsMax)).delayMs(failedAttempts);
         }
     }

@@ -13,7 +13,7 @@ package io.lograft.broker.queue;
  * @param dead records that were rejected or ran out of attempts, since the start or the last reset
  * @param expired records that retention deleted before they were finished, in the same period
  * @param oldestAgeMs of the oldest unfinished record that is due; 0 if there is none
- * @param obstacle why the whole partition is blocked, as a sentence for operators; empty if it is not
+ * @param blockedReason why the whole partition is blocked, as a sentence for operators; empty if it is not
  * @param unreadableDelays records whose delivery time could not be parsed, since this leader loaded the queue
  */
 public record QueueStatus(
@@ -28,7 +28,7 @@ public record QueueStatus(
         long dead,
         long expired,
         long oldestAgeMs,
-        String obstacle,
+        String blockedReason,
         long unreadableDelays) {
 
     public static final QueueStatus NOT_STARTED = new QueueStatus(-1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);

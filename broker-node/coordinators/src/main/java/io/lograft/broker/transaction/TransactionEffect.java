@@ -1,7 +1,7 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.model.TopicId;
 import java.util.Set;
@@ -22,13 +22,13 @@ public sealed interface TransactionEffect {
      * @param outputs for a group: the topics that the transaction wrote to. After a failover of the coordinator, those
      *     whose markers are known to be written are missing
      */
-    record WriteMarker(Participant participant, TransactionDecision decision, Set<TopicId> outputs)
+    record WriteMarker(TransactionParticipant participant, TransactionDecision decision, Set<TopicId> outputs)
             implements TransactionEffect {
-        public WriteMarker(Participant participant, TransactionDecision decision) {
+        public WriteMarker(TransactionParticipant participant, TransactionDecision decision) {
             this(participant, decision, Set.of());
         }
     }
 
     /** Once everything that was appended before is committed, count a transaction that has ended. */
-    record Count(TransactionEnding ending) implements TransactionEffect {}
+    record Count(TransactionEndReason ending) implements TransactionEffect {}
 }

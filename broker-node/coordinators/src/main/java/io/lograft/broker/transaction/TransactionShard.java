@@ -1,7 +1,7 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionReply.Refused;
 import io.lograft.broker.participant.TransactionRequest;
@@ -39,14 +39,14 @@ public final class TransactionShard {
 
     private final TransactionSettings settings;
     private final long idBytesMax;
-    private final TopicLives topics;
-    private final TransactionalIds ids = new TransactionalIds();
+    private final TopicIncarnationLookup topics;
+    private final TransactionalIdIndex ids = new TransactionalIdIndex();
 
     /** The time of one call. */
     public record Clocks(long nowMs, long wallMs, boolean isWallSound) {}
 
     /** New ids are refused while the known ones take {@code idBytesMax} of memory. Loading takes all ids. */
-    public TransactionShard(TransactionSettings settings, long idBytesMax, TopicLives topics) {
+    public TransactionShard(TransactionSettings settings, long idBytesMax, TopicIncarnationLookup topics) {
         this.topics = topics;
         this.idBytesMax = idBytesMax;
         this.settings = settings;
@@ -61,10 +61,10 @@ public final class TransactionShard {
 
     /** Resends the pending markers and starts the deadlines, after all records have been replayed. */
     public void loaded(Clocks now, List<TransactionEffect> effects) {
-        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
-        for (TransactionalId id : ids.all()) {
+        TransactionCallContext turn = new TransactionCallContext(ids, settings, topics, now, effects);
+        for (TransactionalIdState id : ids.all()) {
             TransactionalIdImage image = id.stored();
-            image.ended().forEach(ended -> id.owe(ended, effects));
+            image.ended().forEach(ended -> id.sendMarkers(ended, effects));
             long leftMs = image.open()
                     .map(open -> Math.max(GRACE_MS, left(image.timeoutMs(), open.startedAtMs(), now)))
                     .orElseGet(() -> left(settings.idExpirationMs(), image.updatedAtMs(), now));
@@ -80,10 +80,10 @@ public final class TransactionShard {
 
     /** Handles a request, and adds the resulting actions to {@code effects}. */
     public void handle(long requestId, TransactionRequest request, Clocks now, List<TransactionEffect> effects) {
-        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
+        TransactionCallContext turn = new TransactionCallContext(ids, settings, topics, now, effects);
         switch (request) {
             case TransactionRequest.Resolve resolve ->
-                ParticipantRequests.resolve(
+                TransactionParticipantHandler.resolve(
                         requestId, resolve, ids.ofProducer(resolve.producer().producerId()), turn);
             case TransactionRequest.Init init ->
                 TransactionRequest.checkId(init.transactionalId())
@@ -91,13 +91,14 @@ public final class TransactionShard {
                         .or(() -> checkRoom(init.transactionalId()))
                         .ifPresentOrElse(
                                 refused -> turn.reply(requestId, refused),
-                                () -> ProducerRequests.init(requestId, init, ids.named(init.transactionalId()), turn));
+                                () -> TransactionalProducerHandler.init(
+                                        requestId, init, ids.named(init.transactionalId()), turn));
             case TransactionRequest.Add add ->
-                withId(requestId, add, turn, id -> ParticipantRequests.add(requestId, add, id, turn));
+                withId(requestId, add, turn, id -> TransactionParticipantHandler.add(requestId, add, id, turn));
             case TransactionRequest.Admit admit ->
-                withId(requestId, admit, turn, id -> ParticipantRequests.admit(requestId, admit, id, turn));
+                withId(requestId, admit, turn, id -> TransactionParticipantHandler.admit(requestId, admit, id, turn));
             case TransactionRequest.End end ->
-                withId(requestId, end, turn, id -> ProducerRequests.end(requestId, end, id, turn));
+                withId(requestId, end, turn, id -> TransactionalProducerHandler.end(requestId, end, id, turn));
             case TransactionRequest.Describe describe ->
                 withId(requestId, describe, turn, id -> turn.reply(requestId, described(id)));
             case TransactionRequest.Abort abort -> withId(requestId, abort, turn, id -> abort(requestId, id, turn));
@@ -124,7 +125,10 @@ public final class TransactionShard {
     }
 
     private void withId(
-            long requestId, TransactionRequest.ById request, TransactionTurn turn, Consumer<TransactionalId> work) {
+            long requestId,
+            TransactionRequest.ById request,
+            TransactionCallContext turn,
+            Consumer<TransactionalIdState> work) {
         ids.named(request.transactionalId())
                 .ifPresentOrElse(
                         work,
@@ -136,11 +140,11 @@ public final class TransactionShard {
                                                 + "' is not known: it was never initialized, or it has expired")));
     }
 
-    private static TransactionReply described(TransactionalId id) {
+    private static TransactionReply described(TransactionalIdState id) {
         return new TransactionReply.Described(id.image().overview(id.name));
     }
 
-    private static void abort(long requestId, TransactionalId id, TransactionTurn turn) {
+    private static void abort(long requestId, TransactionalIdState id, TransactionCallContext turn) {
         if (id.stored().open().isEmpty()) {
             turn.replyConfirmed(
                     requestId,
@@ -148,13 +152,16 @@ public final class TransactionShard {
             return;
         }
         TransactionReply aborted = described(id);
-        turn.forceAbort(id, TransactionEnding.OPERATOR);
-        turn.replyAfterMarkers(requestId, aborted, id, id.owedParticipants());
+        turn.forceAbort(id, TransactionEndReason.OPERATOR);
+        turn.replyAfterMarkers(requestId, aborted, id, id.pendingParticipants());
     }
 
     /** A participant has committed a marker, or is gone for good. Reports that come twice or late do no harm. */
     public void markerWritten(
-            Participant participant, TransactionDecision decision, Clocks now, List<TransactionEffect> effects) {
+            TransactionParticipant participant,
+            TransactionDecision decision,
+            Clocks now,
+            List<TransactionEffect> effects) {
         ids.ofProducer(decision.producer().producerId()).ifPresent(id -> {
             id.markerWritten(participant, decision, now.nowMs(), effects);
             ids.reschedule(id);
@@ -168,14 +175,14 @@ public final class TransactionShard {
 
     /** Aborts timed-out transactions, fails responses that were held too long, and expires ids. */
     public void tick(Clocks now, List<TransactionEffect> effects) {
-        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
+        TransactionCallContext turn = new TransactionCallContext(ids, settings, topics, now, effects);
         for (int i = 0; i < DUE_IN_A_TICK_MAX && ids.nextDueMs() <= now.nowMs(); i++) {
-            TransactionalId id = ids.mostDue();
+            TransactionalIdState id = ids.earliestDue();
             id.refuseOverdue(now.nowMs(), effects);
             if (id.isPastDeadline(now.nowMs())) {
                 if (id.stored().open().isPresent()) {
-                    turn.forceAbort(id, TransactionEnding.TIMEOUT);
-                } else if (now.isWallSound() && id.owedParticipants().isEmpty()) {
+                    turn.forceAbort(id, TransactionEndReason.TIMEOUT);
+                } else if (now.isWallSound() && id.pendingParticipants().isEmpty()) {
                     ids.remove(id.name);
                     effects.add(new TransactionEffect.Append(new TransactionRecord(id.name, Optional.empty())));
                     continue;
@@ -183,7 +190,7 @@ public final class TransactionShard {
                     id.setDeadline(turn.after(EXPIRY_RETRY_MS));
                 }
             }
-            if (id.isUnsettled(now.nowMs())) {
+            if (id.isProgressWriteDue(now.nowMs())) {
                 turn.append(id.name, id.image());
             }
             ids.reschedule(id);
@@ -191,12 +198,12 @@ public final class TransactionShard {
     }
 
     /** One step of a listing, which looks at the next few ids after this one. The first step is after "". */
-    public TransactionSearch.Slice list(TransactionSearch search, String after) {
-        List<TransactionalId> next = ids.candidates(search, after, IDS_IN_A_SLICE);
-        return new TransactionSearch.Slice(
+    public TransactionListFilter.Slice list(TransactionListFilter search, String after) {
+        List<TransactionalIdState> next = ids.candidates(search, after, IDS_IN_A_SLICE);
+        return new TransactionListFilter.Slice(
                 next.stream()
                         .map(id -> id.image().overview(id.name))
-                        .filter(search::wants)
+                        .filter(search::matches)
                         .toList(),
                 next.size() < IDS_IN_A_SLICE ? Optional.empty() : Optional.of(next.getLast().name));
     }

@@ -1,11 +1,11 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
-import io.lograft.broker.participant.TransactionFlow;
-import io.lograft.broker.participant.TransactionOverview;
-import io.lograft.broker.participant.TransactionOverview.State;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
+import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalIdOverview.State;
 import io.lograft.model.TopicId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
@@ -46,9 +46,11 @@ public record TransactionalIdImage(
     /**
      * The transaction that runs now. It has the image's producer and number.
      *
-     * @param restoredEpochs of those of its topics that had been restored before they joined it; see {@link TopicLives}
+     * @param restoredEpochs of those of its topics that had been restored before they joined it; see
+     *     {@link TopicIncarnationLookup}
      */
-    public record Open(long startedAtMs, List<Participant> participants, SortedMap<TopicId, Integer> restoredEpochs) {
+    public record Open(
+            long startedAtMs, List<TransactionParticipant> participants, SortedMap<TopicId, Integer> restoredEpochs) {
         public Open {
             participants = List.copyOf(participants);
             restoredEpochs = restoredEpochs.isEmpty()
@@ -56,7 +58,7 @@ public record TransactionalIdImage(
                     : Collections.unmodifiableSortedMap(new TreeMap<>(restoredEpochs));
         }
 
-        public Open(long startedAtMs, List<Participant> participants) {
+        public Open(long startedAtMs, List<TransactionParticipant> participants) {
             this(startedAtMs, participants, Collections.emptySortedMap());
         }
     }
@@ -66,16 +68,16 @@ public record TransactionalIdImage(
      *
      * @param isFirstOfEpoch no earlier transaction had its producer id and epoch
      * @param isForced the coordinator aborted it, and its producer did not ask for that
-     * @param owed the participants whose marker is not known to be committed
+     * @param pendingMarkers the participants whose marker is not known to be committed
      */
     public record Ended(
             TransactionDecision decision,
             long startedAtMs,
             boolean isFirstOfEpoch,
             boolean isForced,
-            List<Participant> owed) {
+            List<TransactionParticipant> pendingMarkers) {
         public Ended {
-            owed = List.copyOf(owed);
+            pendingMarkers = List.copyOf(pendingMarkers);
         }
 
         boolean isOf(ProducerEpoch producer, Outcome outcome) {
@@ -103,12 +105,12 @@ public record TransactionalIdImage(
         return open.isPresent() ? number - 1 : number;
     }
 
-    boolean isCurrent(ProducerEpoch asking) {
-        return producer.equals(asking) && !producer.isExhausted();
+    boolean isCurrent(ProducerEpoch requester) {
+        return producer.equals(requester) && !producer.isExhausted();
     }
 
-    boolean isPredecessor(ProducerEpoch asking) {
-        return predecessor.filter(asking::equals).isPresent();
+    boolean isPredecessor(ProducerEpoch requester) {
+        return predecessor.filter(requester::equals).isPresent();
     }
 
     /** Every producer id that a participant may still ask about. */
@@ -120,9 +122,9 @@ public record TransactionalIdImage(
     }
 
     /** Adds participants to the open transaction, or begins the next one with them. */
-    TransactionalIdImage adding(Collection<Participant> added, long wallMs, TopicLives topics) {
+    TransactionalIdImage adding(Collection<TransactionParticipant> added, long wallMs, TopicIncarnationLookup topics) {
         Open before = open.orElseGet(() -> new Open(wallMs, List.of()));
-        Set<Participant> all = new LinkedHashSet<>(before.participants());
+        Set<TransactionParticipant> all = new LinkedHashSet<>(before.participants());
         all.addAll(added);
         Open grown = new Open(before.startedAtMs(), List.copyOf(all), topics.joining(before, added));
         return new TransactionalIdImage(
@@ -130,8 +132,8 @@ public record TransactionalIdImage(
     }
 
     /** Ends the open transaction, as its producer asks. */
-    TransactionalIdImage ending(Outcome outcome, TransactionFlow flow) {
-        return ending(outcome, flow == TransactionFlow.V2 ? producer.next() : producer, false);
+    TransactionalIdImage ending(Outcome outcome, TransactionProtocolVersion flow) {
+        return ending(outcome, flow == TransactionProtocolVersion.V2 ? producer.next() : producer, false);
     }
 
     /** Aborts the open transaction, if there is one, with markers that fence its epoch. */
@@ -145,7 +147,7 @@ public record TransactionalIdImage(
                 .filter(last -> last.decision().producer().equals(producer))
                 .isEmpty();
         List<Ended> kept = new ArrayList<>(ended);
-        kept.removeIf(older -> older.owed().isEmpty());
+        kept.removeIf(older -> older.pendingMarkers().isEmpty());
         kept.add(new Ended(
                 new TransactionDecision(producer, ofMarker.epoch(), number, outcome),
                 ending.startedAtMs(),
@@ -156,9 +158,9 @@ public record TransactionalIdImage(
     }
 
     /** Lets another epoch or producer id write. No transaction is open. */
-    TransactionalIdImage handedTo(ProducerEpoch successor, Optional<ProducerEpoch> whoMayKnow) {
+    TransactionalIdImage withProducer(ProducerEpoch successor, Optional<ProducerEpoch> newPredecessor) {
         int counted = successor.producerId() == producer.producerId() ? number : 0;
-        return new TransactionalIdImage(successor, whoMayKnow, timeoutMs, counted, open, ended, updatedAtMs);
+        return new TransactionalIdImage(successor, newPredecessor, timeoutMs, counted, open, ended, updatedAtMs);
     }
 
     TransactionalIdImage withTimeout(int newTimeoutMs) {
@@ -170,24 +172,27 @@ public record TransactionalIdImage(
     }
 
     /** Returns a copy in which each ended transaction lists only the participants whose marker is still pending. */
-    TransactionalIdImage owingOnly(BiPredicate<TransactionDecision, Participant> isOwed) {
+    TransactionalIdImage retainingPendingMarkers(BiPredicate<TransactionDecision, TransactionParticipant> isPending) {
         List<Ended> kept = new ArrayList<>();
         for (Ended one : ended) {
-            List<Participant> owed = one.owed().stream()
-                    .filter(participant -> isOwed.test(one.decision(), participant))
+            List<TransactionParticipant> pendingMarkers = one.pendingMarkers().stream()
+                    .filter(participant -> isPending.test(one.decision(), participant))
                     .toList();
-            if (!owed.isEmpty() || one.equals(ended.getLast())) {
-                kept.add(new Ended(one.decision(), one.startedAtMs(), one.isFirstOfEpoch(), one.isForced(), owed));
+            if (!pendingMarkers.isEmpty() || one.equals(ended.getLast())) {
+                kept.add(new Ended(
+                        one.decision(), one.startedAtMs(), one.isFirstOfEpoch(), one.isForced(), pendingMarkers));
             }
         }
         return new TransactionalIdImage(producer, predecessor, timeoutMs, number, open, kept, updatedAtMs);
     }
 
-    TransactionOverview overview(String transactionalId) {
+    TransactionalIdOverview overview(String transactionalId) {
         State state = State.EMPTY;
         long startedAtMs = -1;
-        List<Participant> participants =
-                ended.stream().flatMap(each -> each.owed().stream()).distinct().toList();
+        List<TransactionParticipant> participants = ended.stream()
+                .flatMap(each -> each.pendingMarkers().stream())
+                .distinct()
+                .toList();
         if (open.isPresent()) {
             state = State.ONGOING;
             startedAtMs = open.get().startedAtMs();
@@ -203,7 +208,7 @@ public record TransactionalIdImage(
                 state = isCommit ? State.COMPLETE_COMMIT : State.COMPLETE_ABORT;
             }
         }
-        return new TransactionOverview(
+        return new TransactionalIdOverview(
                 transactionalId, producer, state, timeoutMs, startedAtMs, updatedAtMs, participants);
     }
 }

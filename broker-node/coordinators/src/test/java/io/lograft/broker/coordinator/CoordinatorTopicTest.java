@@ -3,10 +3,10 @@ package io.lograft.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.broker.transport.Destination;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -43,8 +43,8 @@ final class CoordinatorTopicTest {
                     new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
 
             assertThat(starting.find("payments").join())
-                    .isEqualTo(
-                            new Destination.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
+                    .isEqualTo(new LeaderLookupResult.Missing(
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
         }
     }
 
@@ -53,7 +53,7 @@ final class CoordinatorTopicTest {
         upgrade();
         assertThat(createAsUser(1).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
 
-        assertThat(topic.find("payments").join()).isInstanceOf(Destination.Found.class);
+        assertThat(topic.find("payments").join()).isInstanceOf(LeaderLookupResult.Found.class);
 
         assertThat(createAsUser(2).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
         assertThat(delete().error()).isEqualTo(ErrorCode.INVALID_REQUEST);
@@ -73,11 +73,11 @@ final class CoordinatorTopicTest {
         assertThat(refusal().message()).contains("a user's topic is named '" + NAME + "'");
 
         assertThat(delete().isOk()).isTrue();
-        assertThat(topic.find("payments").join()).isInstanceOf(Destination.Found.class);
+        assertThat(topic.find("payments").join()).isInstanceOf(LeaderLookupResult.Found.class);
     }
 
-    private Destination.Missing refusal() {
-        return (Destination.Missing) topic.find("payments").join();
+    private LeaderLookupResult.Missing refusal() {
+        return (LeaderLookupResult.Missing) topic.find("payments").join();
     }
 
     private void upgrade() {
@@ -86,16 +86,16 @@ final class CoordinatorTopicTest {
                 .isTrue();
     }
 
-    private CommandReply createAsUser(long id) {
+    private MetadataCommandReply createAsUser(long id) {
         return submit(new MetadataCommand.CreateTopic(
                 new TopicId(id, id), NAME, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
     }
 
-    private CommandReply submit(MetadataCommand command) {
+    private MetadataCommandReply submit(MetadataCommand command) {
         return metadata.submit(command).join();
     }
 
-    private CommandReply delete() {
+    private MetadataCommandReply delete() {
         return submit(new MetadataCommand.DeleteTopic(NAME, Optional.empty()));
     }
 }

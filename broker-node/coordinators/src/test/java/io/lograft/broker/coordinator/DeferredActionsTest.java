@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.runtime.ProduceWork;
-import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -26,10 +26,10 @@ final class DeferredActionsTest {
     private static final ProduceOutcome COMMITTED = new ProduceOutcome.Acknowledged(0, 0, 0, 1, 1, false);
 
     private final SimWorld world = new SimWorld(1, false);
-    private final Deque<ProduceWork> appends = new ArrayDeque<>();
+    private final Deque<ProduceBatchRequest> appends = new ArrayDeque<>();
     private final List<String> actions = new ArrayList<>();
     private final List<String> replies = new ArrayList<>();
-    private final List<ShardInbox<String>> inboxes = new ArrayList<>();
+    private final List<CoordinatorInbox<String>> inboxes = new ArrayList<>();
     private final CoordinatorShard<Decider, String, String> shard =
             new CoordinatorShard<>(new TextKind(), new EmptyLog(), new WorldLoop(), inbox -> {
                 inboxes.add(inbox);
@@ -88,7 +88,7 @@ final class DeferredActionsTest {
         inboxes.getLast().post(turn -> turn.whenCommitted(() -> actions.add("new")));
         pass(1);
 
-        assertThat(inboxes).extracting(ShardInbox::isCurrent).containsExactly(false, true);
+        assertThat(inboxes).extracting(CoordinatorInbox::isCurrent).containsExactly(false, true);
         assertThat(actions).containsExactly("new");
     }
 
@@ -102,24 +102,24 @@ final class DeferredActionsTest {
     }
 
     /** Writes each request, and acts on it once it is committed. */
-    private final class Decider implements ShardCore<String, String> {
+    private final class Decider implements CoordinatorCore<String, String> {
         @Override
-        public void replay(ShardRecord record) {
+        public void replay(CoordinatorRecord record) {
             throw new AssertionError("the log is empty");
         }
 
         @Override
-        public void loaded(ShardTurn<String> turn) {}
+        public void loaded(CoordinatorCallContext<String> turn) {}
 
         @Override
-        public void handle(long requestId, String request, ShardTurn<String> turn) {
-            turn.append(List.of(new ShardRecord(ByteString.copyFromUtf8(request), Optional.empty())));
+        public void handle(long requestId, String request, CoordinatorCallContext<String> turn) {
+            turn.append(List.of(new CoordinatorRecord(ByteString.copyFromUtf8(request), Optional.empty())));
             turn.whenCommitted(() -> actions.add(request));
             turn.reply(requestId, "decided");
         }
 
         @Override
-        public void tick(ShardTurn<String> turn) {
+        public void tick(CoordinatorCallContext<String> turn) {
             throw new AssertionError("no tick is due");
         }
 
@@ -151,15 +151,15 @@ final class DeferredActionsTest {
         }
     }
 
-    private final class EmptyLog implements ShardPartition {
+    private final class EmptyLog implements CoordinatorPartition {
         @Override
         public String name() {
             return "internal-0";
         }
 
         @Override
-        public ReadView view() {
-            return new ReadView(true, 0, 0, 0);
+        public ReplicaReadView view() {
+            return new ReplicaReadView(true, 0, 0, 0);
         }
 
         @Override
@@ -168,12 +168,12 @@ final class DeferredActionsTest {
         }
 
         @Override
-        public LogRead read(long offset, int maxBytes, long endOffset) {
+        public LogReadResult read(long offset, int maxBytes, long endOffset) {
             throw new AssertionError("the log is empty");
         }
 
         @Override
-        public boolean produce(ProduceWork work) {
+        public boolean produce(ProduceBatchRequest work) {
             return appends.add(work);
         }
 
@@ -183,7 +183,7 @@ final class DeferredActionsTest {
         }
     }
 
-    private final class WorldLoop implements ShardLoop {
+    private final class WorldLoop implements CoordinatorLoop {
         @Override
         public void execute(Runnable task) {
             world.after(0, task);

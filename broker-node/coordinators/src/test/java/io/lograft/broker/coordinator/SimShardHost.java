@@ -19,7 +19,7 @@ import java.util.function.Function;
  * Runs the real {@link CoordinatorShard} over a {@link SimShardPartition} in simulated time. Checks that no request
  * stays undecided for too long, and that a tick leaves nothing due.
  */
-public class SimShardHost<C extends ShardCore<Q, A>, Q, A> {
+public class SimShardHost<C extends CoordinatorCore<Q, A>, Q, A> {
     private static final int TIMER_LATE_MS_MAX = 20;
 
     /** The parts in which the simulations differ. */
@@ -41,7 +41,7 @@ public class SimShardHost<C extends ShardCore<Q, A>, Q, A> {
     private final SimWorld world;
     private final SimShardPartition<?> partition;
     private final Scenario<Q> scenario;
-    private final ShardLoop loop = new PromptLoop();
+    private final CoordinatorLoop loop = new PromptLoop();
     private final CoordinatorShard<C, Q, A> shard;
     private final Map<Long, Unanswered<Q>> unanswered = new LinkedHashMap<>();
     private long lastRequest;
@@ -53,7 +53,7 @@ public class SimShardHost<C extends ShardCore<Q, A>, Q, A> {
             SimShardPartition<?> partition,
             Scenario<Q> scenario,
             CoordinatorKind<Q, A> kind,
-            Function<ShardInbox<A>, C> cores) {
+            Function<CoordinatorInbox<A>, C> cores) {
         this.world = world;
         this.partition = partition;
         this.scenario = scenario;
@@ -96,7 +96,7 @@ public class SimShardHost<C extends ShardCore<Q, A>, Q, A> {
         loop.execute(() -> gone.complete(null));
     }
 
-    public void topicsChanged(BiConsumer<C, ShardTurn<A>> change) {
+    public void topicsChanged(BiConsumer<C, CoordinatorCallContext<A>> change) {
         loop.execute(() -> shard.topicsChanged(change));
     }
 
@@ -124,7 +124,7 @@ public class SimShardHost<C extends ShardCore<Q, A>, Q, A> {
     }
 
     /** Runs tasks in their order and in no time; only timers are late. */
-    private final class PromptLoop implements ShardLoop {
+    private final class PromptLoop implements CoordinatorLoop {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private boolean isRunning;
         private boolean isInTimer;

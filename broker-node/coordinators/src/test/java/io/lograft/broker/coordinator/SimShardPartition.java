@@ -1,10 +1,10 @@
 package io.lograft.broker.coordinator;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.runtime.ProduceWork;
-import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.record.BatchBuilder;
@@ -28,7 +28,7 @@ import java.util.function.IntSupplier;
  * A partition of an internal topic as its successive leaders see it, without replicas and disks. A batch is
  * committed after a delay; a change of leader may lose records that are not committed, and may find the log compacted.
  */
-public final class SimShardPartition<R> implements ShardPartition {
+public final class SimShardPartition<R> implements CoordinatorPartition {
     /** Small, so that loading takes several reads. */
     private static final int READ_BYTES = 16 << 10;
 
@@ -149,7 +149,7 @@ public final class SimShardPartition<R> implements ShardPartition {
     // ---- writing
 
     @Override
-    public boolean produce(ProduceWork work) {
+    public boolean produce(ProduceBatchRequest work) {
         if (!hasLeader || work.clientLeaderEpoch() != leaderEpoch) {
             throw new SimulationFailure(
                     "broken: the shard writes in epoch " + work.clientLeaderEpoch() + ", and was told of " + view());
@@ -206,7 +206,7 @@ public final class SimShardPartition<R> implements ShardPartition {
     // ---- reading
 
     @Override
-    public LogRead read(long offset, int maxBytes, long endOffset) {
+    public LogReadResult read(long offset, int maxBytes, long endOffset) {
         BatchBuilder builder = new BatchBuilder(Math.min(maxBytes, READ_BYTES));
         for (Map.Entry<Long, Stored<R>> entry : log.subMap(offset, endOffset).entrySet()) {
             DecodedRecord bytes = entry.getValue().bytes();
@@ -219,7 +219,7 @@ public final class SimShardPartition<R> implements ShardPartition {
         }
         RecordBatch batch = RecordBatch.of(builder.build(BatchOptions.plain(Compression.NONE)));
         batch.assign(offset, leaderEpoch);
-        return new LogRead.Batches(List.of(batch.bytes()), batch.nextOffset(), batch.sizeBytes());
+        return new LogReadResult.Batches(List.of(batch.bytes()), batch.nextOffset(), batch.sizeBytes());
     }
 
     @Override
@@ -233,8 +233,8 @@ public final class SimShardPartition<R> implements ShardPartition {
     }
 
     @Override
-    public ReadView view() {
-        return new ReadView(hasLeader, leaderEpoch, highWatermark, 0);
+    public ReplicaReadView view() {
+        return new ReplicaReadView(hasLeader, leaderEpoch, highWatermark, 0);
     }
 
     @Override

@@ -96,7 +96,7 @@ class CommittedOffsetsTest {
         TopicCatalog topics = new WithoutReturns(OptionalLong.of(5));
 
         assertThat(offsets.removalOfDeleted(topics)).isEmpty();
-        assertThat(offsets.loweringOfDeleted(topics))
+        assertThat(offsets.lowerOffsetsOfDeletedTopics(topics))
                 .containsExactly(new Offset(
                         "b", new PartitionId(RETURNS, 0), Optional.of(new CommittedOffset(5, -1, "text", 100))));
     }

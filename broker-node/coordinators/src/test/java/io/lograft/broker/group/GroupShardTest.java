@@ -135,23 +135,23 @@ class GroupShardTest {
                 groupId,
                 new MemberIdentity(memberId, "", "client", "10.0.0.1"),
                 epoch,
-                new Timeouts(10_000, 30_000),
+                new GroupMemberTimeouts(10_000, 30_000),
                 new Subscription("", List.of("orders"), ""),
                 Set.of(),
                 0));
     }
 
     private void join(String groupId, String client) {
-        join(groupId, client, Bytes.EMPTY);
+        join(groupId, client, OpaqueBytes.EMPTY);
     }
 
-    private void join(String groupId, String client, Bytes metadata) {
+    private void join(String groupId, String client, OpaqueBytes metadata) {
         shard.handle(
                 ++requests,
                 new Join(
                         groupId,
                         new MemberIdentity("", "", client, "10.0.0.1"),
-                        new Timeouts(10_000, 30_000),
+                        new GroupMemberTimeouts(10_000, 30_000),
                         "consumer",
                         List.of(new Protocol("range", metadata))),
                 clocks(),
@@ -272,7 +272,7 @@ class GroupShardTest {
         assertThat(((GroupReply.Offsets) ask(new FetchOffsets("g"))).offsets().values())
                 .extracting(CommittedOffset::offset)
                 .containsExactly(-2L, 8L);
-        assertThat(shard.standings())
+        assertThat(shard.offsetSummaries())
                 .singleElement()
                 .satisfies(group -> assertThat(group.offsets()).containsOnlyKeys(new PartitionId(ORDERS, 1)));
     }
@@ -365,8 +365,8 @@ class GroupShardTest {
         takeEffects();
         heartbeat("assigned", "reader", 0);
         takeEffects();
-        join("classic", "reader", Bytes.of(ordersAsConsumersSayIt));
-        join("unreadable", "worker", Bytes.of(new byte[] {0, 0, 1}));
+        join("classic", "reader", OpaqueBytes.of(ordersAsConsumersSayIt));
+        join("unreadable", "worker", OpaqueBytes.of(new byte[] {0, 0, 1}));
 
         assertThat(codesOfDeletion("assigned", order, returned))
                 .containsExactly(ErrorCode.GROUP_NOT_EMPTY, ErrorCode.NONE);
@@ -610,9 +610,9 @@ class GroupShardTest {
         heartbeat("third", "m", 0);
         assertThat(shard.sizeBytes()).isGreaterThan(before);
         assertThat(shard.growthBy(new CommitOffsets("other", MemberRef.OUTSIDER, List.of(orders(0, 2)))))
-                .isEqualTo(GroupGrowth.NONE);
+                .isEqualTo(GroupMemoryGrowth.NONE);
         assertThat(shard.growthBy(new CommitOffsets("other", MemberRef.OUTSIDER, List.of(orders(1, 2)))))
-                .isEqualTo(GroupGrowth.MEMBER_OR_OFFSET);
+                .isEqualTo(GroupMemoryGrowth.MEMBER_OR_OFFSET);
     }
 
     @Test

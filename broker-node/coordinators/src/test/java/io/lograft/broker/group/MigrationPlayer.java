@@ -49,7 +49,7 @@ import org.apache.kafka.common.TopicPartition;
 final class MigrationPlayer implements GoldenScripts.Player {
     private static final String GROUP = "g";
     private static final TopicCatalog.Topic TOPIC = new TopicCatalog.Topic(new TopicId(1, 1), "orders", 4);
-    private static final Timeouts TIMEOUTS = new Timeouts(10_000, 15_000);
+    private static final GroupMemberTimeouts TIMEOUTS = new GroupMemberTimeouts(10_000, 15_000);
 
     /** What a client remembers. */
     private static final class Remembered {
@@ -138,7 +138,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
     }
 
     private void failOver(Map<String, String> options) {
-        MigrationPolicy policy = MigrationPolicy.valueOf(
+        GroupMigrationPolicy policy = GroupMigrationPolicy.valueOf(
                 options.getOrDefault("policy", "bidirectional").toUpperCase(Locale.ROOT));
         shard = new GroupShard(
                 new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 3, 100, 3_600_000, 0, 45_000, 3_000, policy),
@@ -212,10 +212,10 @@ final class MigrationPlayer implements GoldenScripts.Player {
                 .toList();
     }
 
-    private static Bytes bytes(ByteBuffer buffer) {
+    private static OpaqueBytes bytes(ByteBuffer buffer) {
         byte[] content = new byte[buffer.remaining()];
         buffer.get(content);
-        return Bytes.of(content);
+        return OpaqueBytes.of(content);
     }
 
     private void take(GroupEffect effect) {

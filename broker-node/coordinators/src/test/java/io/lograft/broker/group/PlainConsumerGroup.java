@@ -3,7 +3,7 @@ package io.lograft.broker.group;
 import io.lograft.broker.group.GroupRecord.ConsumerGroup;
 import io.lograft.broker.group.GroupRecord.ConsumerMember;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
-import io.lograft.broker.group.GroupRecord.Holdings;
+import io.lograft.broker.group.GroupRecord.CurrentAssignment;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
@@ -67,7 +67,7 @@ final class PlainConsumerGroup implements Group {
                         heartbeat.subscription(),
                         epoch + 1,
                         context.wallMs(),
-                        Holdings.NONE,
+                        CurrentAssignment.NONE,
                         false));
         context.append(List.of(
                 new ConsumerMember(groupId, memberId, state), new ConsumerGroup(groupId, epoch + 1, context.wallMs())));
@@ -158,8 +158,8 @@ final class PlainConsumerGroup implements Group {
                                 state.identity(),
                                 epoch,
                                 state.joinedAtMs(),
-                                Bytes.EMPTY,
-                                Bytes.EMPTY,
+                                OpaqueBytes.EMPTY,
+                                OpaqueBytes.EMPTY,
                                 List.of(),
                                 state.subscription(),
                                 List.of()))

@@ -16,7 +16,7 @@ class TopicPatternTest {
                 "[({]{1000}\\({1000}\\Q){1000}\\E"
             })
     void repeatsThatFollowEachOtherAreAccepted(String pattern) {
-        assertThat(TopicPattern.mistake(pattern)).isEmpty();
+        assertThat(TopicPattern.validationError(pattern)).isEmpty();
     }
 
     @ParameterizedTest
@@ -33,7 +33,7 @@ class TopicPatternTest {
                 "(?:a{1000,}|b){1,1000}"
             })
     void nestedRepeatsAreBounded(String pattern) {
-        assertThat(TopicPattern.mistake(pattern))
+        assertThat(TopicPattern.validationError(pattern))
                 .hasValueSatisfying(why -> assertThat(why).contains("repeats too much"));
     }
 }

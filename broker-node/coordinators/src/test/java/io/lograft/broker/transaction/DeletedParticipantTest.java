@@ -6,9 +6,9 @@ import static io.lograft.broker.transaction.ShardScene.GROUP;
 import static io.lograft.broker.transaction.ShardScene.granted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -20,17 +20,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The topic of the partitions A and B is deleted while a transaction is open. */
 final class DeletedParticipantTest {
-    private static final TopicId ORDERS = ((Participant.Partition) A).id().topic();
-    private static final Participant ELSEWHERE = new Participant.Partition(new PartitionId(new TopicId(2, 2), 0));
+    private static final TopicId ORDERS =
+            ((TransactionParticipant.Partition) A).id().topic();
+    private static final TransactionParticipant ELSEWHERE =
+            new TransactionParticipant.Partition(new PartitionId(new TopicId(2, 2), 0));
 
     private final ShardScene scene = new ShardScene();
     private final ProducerEpoch producer = scene.init();
 
     @ParameterizedTest
     @EnumSource
-    void aCommitAbortsRecordsAndOffsetsWhileTheTopicCanBeRestored(TransactionFlow flow) {
+    void aCommitAbortsRecordsAndOffsetsWhileTheTopicCanBeRestored(TransactionProtocolVersion flow) {
         scene.add(producer, A, ELSEWHERE, GROUP);
-        scene.topics.put(ORDERS, new TopicLives.Life("orders", true, 0));
+        scene.topics.put(ORDERS, new TopicIncarnationLookup.Incarnation("orders", true, 0));
 
         assertAborted(flow);
 
@@ -42,7 +44,7 @@ final class DeletedParticipantTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCoordinatorThatSawNeitherTheDeletionNorTheRestoreAbortsToo(TransactionFlow flow) {
+    void aCoordinatorThatSawNeitherTheDeletionNorTheRestoreAbortsToo(TransactionProtocolVersion flow) {
         restoreAt(4);
         scene.add(producer, A, ELSEWHERE, GROUP);
         restoreAt(9);
@@ -57,7 +59,7 @@ final class DeletedParticipantTest {
         restoreAt(4);
         scene.add(producer, A, B);
 
-        assertAborted(TransactionFlow.V2);
+        assertAborted(TransactionProtocolVersion.V2);
     }
 
     @Test
@@ -67,7 +69,7 @@ final class DeletedParticipantTest {
         scene.add(producer, A);
         scene.failOver();
 
-        granted(scene.end(producer, Outcome.COMMIT, TransactionFlow.V2));
+        granted(scene.end(producer, Outcome.COMMIT, TransactionProtocolVersion.V2));
     }
 
     @Test
@@ -76,23 +78,23 @@ final class DeletedParticipantTest {
         scene.add(producer, A, ELSEWHERE);
         scene.topics.clear();
 
-        granted(scene.end(producer, Outcome.COMMIT, TransactionFlow.V2));
+        granted(scene.end(producer, Outcome.COMMIT, TransactionProtocolVersion.V2));
     }
 
     @Test
     void aCommitFromBeforeTheDeletionCanBeRepeated() {
         scene.add(producer, A, ELSEWHERE);
-        granted(scene.end(producer, Outcome.COMMIT, TransactionFlow.CLASSIC));
-        scene.topics.put(ORDERS, new TopicLives.Life("orders", true, 0));
+        granted(scene.end(producer, Outcome.COMMIT, TransactionProtocolVersion.CLASSIC));
+        scene.topics.put(ORDERS, new TopicIncarnationLookup.Incarnation("orders", true, 0));
 
-        granted(scene.end(producer, Outcome.COMMIT, TransactionFlow.CLASSIC));
+        granted(scene.end(producer, Outcome.COMMIT, TransactionProtocolVersion.CLASSIC));
     }
 
     private void restoreAt(int epoch) {
-        scene.topics.put(ORDERS, new TopicLives.Life("orders", false, epoch));
+        scene.topics.put(ORDERS, new TopicIncarnationLookup.Incarnation("orders", false, epoch));
     }
 
-    private void assertAborted(TransactionFlow flow) {
+    private void assertAborted(TransactionProtocolVersion flow) {
         TransactionReply.Refused refused = (TransactionReply.Refused) scene.end(producer, Outcome.COMMIT, flow);
 
         assertThat(refused.code()).isEqualTo(ErrorCode.TRANSACTION_ABORTED);
@@ -101,7 +103,7 @@ final class DeletedParticipantTest {
                 .allMatch(marker -> marker.decision().outcome() == Outcome.ABORT)
                 .extracting(TransactionEffect.WriteMarker::participant)
                 .contains(A, ELSEWHERE, GROUP);
-        assertThat(scene.endings).containsExactly(TransactionEnding.DELETION);
+        assertThat(scene.endings).containsExactly(TransactionEndReason.DELETION);
         assertThat(scene.end(producer, Outcome.COMMIT, flow))
                 .hasFieldOrPropertyWithValue("code", ErrorCode.TRANSACTION_ABORTED);
     }

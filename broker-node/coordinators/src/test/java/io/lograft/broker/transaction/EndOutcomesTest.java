@@ -8,9 +8,9 @@ import static io.lograft.record.TransactionMarker.Outcome.ABORT;
 import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.record.TransactionMarker.Outcome;
@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The outcomes of {@link ProducerRequests#end}. A cell has the epoch that the producer is granted, or the refusal, and then
- * the marker that the request causes. A producer keeps to one flow.
+ * The outcomes of {@link TransactionalProducerHandler#end}. A cell has the epoch that the producer is granted, or the
+ * refusal, and then the marker that the request causes. A producer keeps to one flow.
  */
 final class EndOutcomesTest {
     private static final long CONNECTION = 7;
@@ -73,12 +73,12 @@ final class EndOutcomesTest {
         OPEN_BY_OTHER_PRODUCER_ID | CLASSIC | UNKNOWN_TRANSACTIONAL_ID   | UNKNOWN_TRANSACTIONAL_ID
         OPEN_BY_OTHER_PRODUCER_ID | V2      | UNKNOWN_TRANSACTIONAL_ID   | UNKNOWN_TRANSACTIONAL_ID
         """)
-    void aRequestToEndHasThisOutcome(Before before, TransactionFlow flow, String ofCommit, String ofAbort) {
+    void aRequestToEndHasThisOutcome(Before before, TransactionProtocolVersion flow, String ofCommit, String ofAbort) {
         assertThat(outcome(before, flow, COMMIT)).as("commit").isEqualTo(ofCommit);
         assertThat(outcome(before, flow, ABORT)).as("abort").isEqualTo(ofAbort);
     }
 
-    private static String outcome(Before before, TransactionFlow flow, Outcome asked) {
+    private static String outcome(Before before, TransactionProtocolVersion flow, Outcome asked) {
         ShardScene scene = new ShardScene();
         ProducerEpoch producer = arrange(scene, before, flow);
         scene.writeMarkers();
@@ -93,7 +93,7 @@ final class EndOutcomesTest {
     }
 
     /** Returns the producer that asks. */
-    private static ProducerEpoch arrange(ShardScene scene, Before before, TransactionFlow flow) {
+    private static ProducerEpoch arrange(ShardScene scene, Before before, TransactionProtocolVersion flow) {
         ProducerEpoch producer =
                 before == Before.OPEN_IN_LAST_EPOCH ? scene.startAt(Short.MAX_VALUE - 1, 0) : scene.init();
         if (before != Before.NOTHING_BEGUN) {
@@ -103,7 +103,9 @@ final class EndOutcomesTest {
         switch (before) {
             case NOTHING_BEGUN, OPEN, OPEN_IN_LAST_EPOCH, OPEN_BY_NEWER_CONNECTION -> {}
             case OPEN_ON_DELETED_TOPIC ->
-                scene.topics.put(((Participant.Partition) A).id().topic(), new TopicLives.Life("orders", true, 0));
+                scene.topics.put(
+                        ((TransactionParticipant.Partition) A).id().topic(),
+                        new TopicIncarnationLookup.Incarnation("orders", true, 0));
             case COMMITTED -> granted(scene.end(producer, COMMIT, flow));
             case ABORTED -> granted(scene.end(producer, ABORT, flow));
             case COMMITTED_AND_NEXT_OPEN -> {

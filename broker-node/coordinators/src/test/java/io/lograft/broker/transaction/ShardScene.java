@@ -2,12 +2,12 @@ package io.lograft.broker.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionFlow;
-import io.lograft.broker.participant.TransactionOverview;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalIdOverview;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -25,19 +25,19 @@ import java.util.function.Function;
 final class ShardScene {
     static final String ID = "payments";
     static final int TIMEOUT_MS = 60_000;
-    static final Participant A = new Participant.Partition(new PartitionId(new TopicId(1, 1), 0));
-    static final Participant B = new Participant.Partition(new PartitionId(new TopicId(1, 1), 1));
-    static final Participant GROUP = new Participant.Group("billing");
+    static final TransactionParticipant A = new TransactionParticipant.Partition(new PartitionId(new TopicId(1, 1), 0));
+    static final TransactionParticipant B = new TransactionParticipant.Partition(new PartitionId(new TopicId(1, 1), 1));
+    static final TransactionParticipant GROUP = new TransactionParticipant.Group("billing");
 
     final List<TransactionRecord> log = new ArrayList<>();
     /** Markers that were sent and are not written yet. */
     final List<TransactionEffect.WriteMarker> markers = new ArrayList<>();
 
-    final List<TransactionEnding> endings = new ArrayList<>();
+    final List<TransactionEndReason> endings = new ArrayList<>();
     /** The effects of the last call. */
     final List<TransactionEffect> effects = new ArrayList<>();
 
-    final Map<TopicId, TopicLives.Life> topics = new HashMap<>();
+    final Map<TopicId, TopicIncarnationLookup.Incarnation> topics = new HashMap<>();
 
     TransactionShard shard;
     long wallMs = 1_700_000_000_000L;
@@ -120,28 +120,29 @@ final class ShardScene {
         return replyTo(sendInit(Optional.of(present)));
     }
 
-    long sendAdd(ProducerEpoch producer, Participant... participants) {
+    long sendAdd(ProducerEpoch producer, TransactionParticipant... participants) {
         return send(new TransactionRequest.Add(ID, producer, List.of(participants), TransactionRequest.NO_CONNECTION));
     }
 
-    TransactionReply add(ProducerEpoch producer, Participant... participants) {
+    TransactionReply add(ProducerEpoch producer, TransactionParticipant... participants) {
         return replyTo(sendAdd(producer, participants));
     }
 
-    TransactionReply admit(ProducerEpoch producer, TransactionFlow flow, Participant participant) {
+    TransactionReply admit(
+            ProducerEpoch producer, TransactionProtocolVersion flow, TransactionParticipant participant) {
         return ask(new TransactionRequest.Admit(ID, producer, flow, participant, -1));
     }
 
-    TransactionReply end(ProducerEpoch producer, Outcome outcome, TransactionFlow flow) {
+    TransactionReply end(ProducerEpoch producer, Outcome outcome, TransactionProtocolVersion flow) {
         return replyTo(sendRenewing(fresh ->
                 new TransactionRequest.End(ID, producer, outcome, flow, TransactionRequest.NO_CONNECTION, fresh)));
     }
 
-    TransactionReply resolve(ProducerEpoch producer, Participant participant, int lastMarkerNumber) {
+    TransactionReply resolve(ProducerEpoch producer, TransactionParticipant participant, int lastMarkerNumber) {
         return ask(new TransactionRequest.Resolve(producer, participant, lastMarkerNumber, false));
     }
 
-    TransactionOverview describe() {
+    TransactionalIdOverview describe() {
         return ((TransactionReply.Described) ask(new TransactionRequest.Describe(ID))).transaction();
     }
 

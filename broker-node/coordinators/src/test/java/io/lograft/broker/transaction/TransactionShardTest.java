@@ -1,7 +1,7 @@
 package io.lograft.broker.transaction;
 
-import static io.lograft.broker.participant.TransactionFlow.CLASSIC;
-import static io.lograft.broker.participant.TransactionFlow.V2;
+import static io.lograft.broker.participant.TransactionProtocolVersion.CLASSIC;
+import static io.lograft.broker.participant.TransactionProtocolVersion.V2;
 import static io.lograft.broker.transaction.ShardScene.A;
 import static io.lograft.broker.transaction.ShardScene.B;
 import static io.lograft.broker.transaction.ShardScene.GROUP;
@@ -13,17 +13,17 @@ import static io.lograft.record.TransactionMarker.Outcome.ABORT;
 import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
-import io.lograft.broker.participant.TransactionFlow;
-import io.lograft.broker.participant.TransactionOverview;
-import io.lograft.broker.participant.TransactionOverview.State;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionReply.Admitted;
 import io.lograft.broker.participant.TransactionReply.Held;
 import io.lograft.broker.participant.TransactionReply.Orphaned;
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalIdOverview.State;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionEffect.WriteMarker;
 import io.lograft.model.ErrorCode;
@@ -73,7 +73,7 @@ final class TransactionShardTest {
             }
             assertThat(scene.log).hasSize(records + 6);
 
-            scene.pass(TransactionalId.SETTLE_MS);
+            scene.pass(TransactionalIdState.PROGRESS_WRITE_DELAY_MS);
             scene.failOver();
             assertThat(scene.markers).isEmpty();
             assertThat(scene.describe().state()).isEqualTo(State.COMPLETE_COMMIT);
@@ -88,7 +88,7 @@ final class TransactionShardTest {
                 scene.end(producer, outcome, CLASSIC);
                 List<WriteMarker> all = List.copyOf(scene.markers);
                 all.subList(0, written).forEach(scene::write);
-                scene.pass(TransactionalId.SETTLE_MS);
+                scene.pass(TransactionalIdState.PROGRESS_WRITE_DELAY_MS);
 
                 scene.failOver();
                 assertThat(scene.writeMarkers())
@@ -135,7 +135,7 @@ final class TransactionShardTest {
         void flinkRepeatsItsCommitInAnyFlowAndAfterARestart() {
             ProducerEpoch producer = scene.init();
             scene.admit(producer, V2, A);
-            for (TransactionFlow flow : List.of(CLASSIC, CLASSIC, V2, CLASSIC, V2)) {
+            for (TransactionProtocolVersion flow : List.of(CLASSIC, CLASSIC, V2, CLASSIC, V2)) {
                 granted(scene.end(producer, COMMIT, flow));
                 scene.failOver();
             }
@@ -144,7 +144,7 @@ final class TransactionShardTest {
 
         @ParameterizedTest
         @EnumSource
-        void aTransactionCannotEndTheOtherWayToo(TransactionFlow flow) {
+        void aTransactionCannotEndTheOtherWayToo(TransactionProtocolVersion flow) {
             for (Outcome outcome : Outcome.values()) {
                 ProducerEpoch producer = scene.init();
                 scene.add(producer, A);
@@ -203,7 +203,7 @@ final class TransactionShardTest {
             scene.add(producer, GROUP);
             scene.end(producer, COMMIT, CLASSIC);
             long add = scene.sendAdd(producer, GROUP);
-            scene.pass(TransactionalId.HOLD_MS);
+            scene.pass(TransactionalIdState.HOLD_MS);
             assertThat(code(scene.replyTo(add))).isEqualTo(ErrorCode.BUSY);
             assertThat(scene.replyTo(add).toString()).contains("group 'billing'");
         }
@@ -229,7 +229,7 @@ final class TransactionShardTest {
 
         @ParameterizedTest
         @EnumSource
-        void aWriteBehindTheEndOfItsTransactionOpensNothing(TransactionFlow flow) {
+        void aWriteBehindTheEndOfItsTransactionOpensNothing(TransactionProtocolVersion flow) {
             ProducerEpoch producer = scene.init();
             scene.add(producer, A);
             scene.end(producer, ABORT, flow);
@@ -248,12 +248,12 @@ final class TransactionShardTest {
         @Test
         void unfinishedTransactionsAndParticipantsAreBounded() {
             ProducerEpoch producer = scene.init();
-            Participant[] groups = IntStream.rangeClosed(0, ParticipantRequests.GROUPS_MAX)
-                    .mapToObj(i -> new Participant.Group("g" + i))
-                    .toArray(Participant[]::new);
+            TransactionParticipant[] groups = IntStream.rangeClosed(0, TransactionParticipantHandler.GROUPS_MAX)
+                    .mapToObj(i -> new TransactionParticipant.Group("g" + i))
+                    .toArray(TransactionParticipant[]::new);
             assertThat(code(scene.add(producer, groups))).isEqualTo(ErrorCode.INVALID_REQUEST);
 
-            for (int i = 0; i <= ParticipantRequests.UNFINISHED_MAX; i++) {
+            for (int i = 0; i <= TransactionParticipantHandler.UNFINISHED_MAX; i++) {
                 scene.add(producer, groups[i]);
                 granted(scene.end(producer, COMMIT, CLASSIC));
             }
@@ -288,7 +288,7 @@ final class TransactionShardTest {
 
         @ParameterizedTest
         @EnumSource
-        void aZombieCannotLearnItsSuccessorsEpoch(TransactionFlow flow) {
+        void aZombieCannotLearnItsSuccessorsEpoch(TransactionProtocolVersion flow) {
             ProducerEpoch zombie = scene.init();
             scene.add(zombie, A);
             scene.init();
@@ -468,7 +468,7 @@ final class TransactionShardTest {
             scene.isWallSound = false;
             scene.pass(DAY_MS);
             assertThat(scene.shard
-                            .list(new TransactionSearch(false, Set.of(), any -> true), "")
+                            .list(new TransactionListFilter(false, Set.of(), any -> true), "")
                             .found())
                     .hasSize(1);
 
@@ -490,11 +490,12 @@ final class TransactionShardTest {
             scene.failOver();
             ProducerEpoch producer = scene.init();
             scene.add(producer, A);
-            TransactionSearch open = new TransactionSearch(true, Set.of(), any -> true);
-            TransactionSearch byProducer = new TransactionSearch(false, Set.of(producer.producerId()), any -> true);
+            TransactionListFilter open = new TransactionListFilter(true, Set.of(), any -> true);
+            TransactionListFilter byProducer =
+                    new TransactionListFilter(false, Set.of(producer.producerId()), any -> true);
 
             assertThat(List.of(scene.shard.list(open, ""), scene.shard.list(byProducer, "")))
-                    .containsOnly(new TransactionSearch.Slice(List.of(scene.describe()), Optional.empty()));
+                    .containsOnly(new TransactionListFilter.Slice(List.of(scene.describe()), Optional.empty()));
             scene.end(producer, COMMIT, CLASSIC);
             assertThat(scene.shard.list(open, "").found()).hasSize(1);
             scene.writeMarkers();
@@ -513,7 +514,7 @@ final class TransactionShardTest {
             scene.pass(7 * DAY_MS);
             assertThat(scene.effects).hasSize(1_000);
             assertThat(scene.shard
-                            .list(new TransactionSearch(false, Set.of(), any -> true), "")
+                            .list(new TransactionListFilter(false, Set.of(), any -> true), "")
                             .found())
                     .isEmpty();
         }
@@ -571,7 +572,7 @@ final class TransactionShardTest {
             assertThat(code(scene.ask(new TransactionRequest.Abort(ID))))
                     .isEqualTo(ErrorCode.INVALID_TRANSACTION_STATE);
             scene.add(producer, A, GROUP);
-            TransactionOverview open = scene.describe();
+            TransactionalIdOverview open = scene.describe();
             long abort = scene.send(new TransactionRequest.Abort(ID));
             scene.writeMarkers();
             assertThat(scene.replyTo(abort)).isEqualTo(new TransactionReply.Described(open));

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * @param meter records the client's traffic
  */
 public record Caller(
-        Gatekeeper gatekeeper,
-        Identity identity,
+        BrokerAuthorizer authorizer,
+        CallerIdentity identity,
         String clientId,
         String request,
         boolean isCharged,
@@ -34,16 +34,17 @@ public record Caller(
     private static final double NANOS_PER_PERCENT = 1e7;
 
     /** A caller whose traffic is not counted. */
-    public Caller(Gatekeeper gatekeeper, Identity identity, String clientId, String request, boolean isCharged) {
-        this(gatekeeper, identity, clientId, request, isCharged, ClientMeter.UNCOUNTED);
+    public Caller(
+            BrokerAuthorizer authorizer, CallerIdentity identity, String clientId, String request, boolean isCharged) {
+        this(authorizer, identity, clientId, request, isCharged, ClientMeter.UNCOUNTED);
     }
 
-    private boolean isJudged() {
-        return gatekeeper.mode() != SecurityMode.OPEN && !identity.isBroker();
+    private boolean isSubjectToAcls() {
+        return authorizer.mode() != SecurityMode.OPEN && !identity.isBroker();
     }
 
     public boolean may(Operation operation, Resource resource) {
-        return gatekeeper.may(identity, operation, resource);
+        return authorizer.may(identity, operation, resource);
     }
 
     public boolean maySee(String topic) {
@@ -55,47 +56,47 @@ public record Caller(
      * topics.
      */
     public boolean maySee(TopicId topic) {
-        return maySee(gatekeeper.image().topic(topic).map(TopicImage::name).orElse(Names.ANY));
+        return maySee(authorizer.image().topic(topic).map(TopicImage::name).orElse(Names.ANY));
     }
 
     public boolean maySeeGroup(String group) {
         return may(Operation.DESCRIBE, Resource.CLUSTER) || may(Operation.DESCRIBE, Resource.group(group));
     }
 
-    public Optional<Failure> refusalToWrite(String topic) {
-        return refusal(Operation.WRITE, Resource.topic(topic));
+    public Optional<Failure> authorizeWrite(String topic) {
+        return authorize(Operation.WRITE, Resource.topic(topic));
     }
 
-    public Optional<Failure> refusal(Operation operation, Resource resource) {
-        return refusal(operation, resource, () -> "");
+    public Optional<Failure> authorize(Operation operation, Resource resource) {
+        return authorize(operation, resource, () -> "");
     }
 
     /**
      * Returns a failure if the operation is denied, and gives the audit log the details of a change. A broker is never
      * denied, but is audited too.
      */
-    public Optional<Failure> refusal(Operation operation, Resource resource, Supplier<String> details) {
-        return gatekeeper.mode() == SecurityMode.OPEN
+    public Optional<Failure> authorize(Operation operation, Resource resource, Supplier<String> details) {
+        return authorizer.mode() == SecurityMode.OPEN
                 ? Optional.empty()
-                : gatekeeper.judge(identity, operation, resource, request, details);
+                : authorizer.authorize(identity, operation, resource, request, details);
     }
 
     /**
      * Authorizes an operation on a topic id. An unknown id is rejected, because its topic could appear before the
      * request is served. The failure names the topic only to a caller who may see it.
      */
-    public Optional<Failure> refusal(Operation operation, TopicId topic) {
-        if (gatekeeper.mode() == SecurityMode.OPEN) {
+    public Optional<Failure> authorize(Operation operation, TopicId topic) {
+        if (authorizer.mode() == SecurityMode.OPEN) {
             return Optional.empty();
         }
-        Optional<TopicImage> known = gatekeeper.image().topic(topic);
+        Optional<TopicImage> known = authorizer.image().topic(topic);
         if (known.isEmpty()) {
-            return isJudged()
+            return isSubjectToAcls()
                     ? Optional.of(new Failure(ErrorCode.UNKNOWN_TOPIC, "no topic has the id " + topic))
                     : Optional.empty();
         }
         String name = known.get().name();
-        return refusal(operation, Resource.topic(name))
+        return authorize(operation, Resource.topic(name))
                 .map(why -> !why.code().isDenial() || maySee(name)
                         ? why
                         : Failure.ofHiddenTopic(
@@ -104,14 +105,14 @@ public record Caller(
                                 topic));
     }
 
-    /** Authorizes writing under this producer name; see {@link ProducerNames}. */
-    public Optional<Failure> refusalToWriteAs(String producerName) {
-        return isJudged()
-                ? gatekeeper
-                        .rights()
+    /** Authorizes writing under this producer name; see {@link NamedProducerAcls}. */
+    public Optional<Failure> authorizeProducer(String producerName) {
+        return isSubjectToAcls()
+                ? authorizer
+                        .acls()
                         .producerNames()
                         .guarding(identity, producerName, metadataVersion())
-                        .flatMap(name -> refusal(Operation.WRITE, name))
+                        .flatMap(name -> authorize(Operation.WRITE, name))
                 : Optional.empty();
     }
 
@@ -120,8 +121,8 @@ public record Caller(
      *
      * @param producerName empty if the client sent none with the batch
      */
-    public Optional<Failure> refusalToWriteAs(ByteBuffer batch, String producerName) {
-        if (!isJudged() || batch.remaining() < BatchHeader.PRODUCER_ID_POSITION + Long.BYTES) {
+    public Optional<Failure> authorizeProducer(ByteBuffer batch, String producerName) {
+        if (!isSubjectToAcls() || batch.remaining() < BatchHeader.PRODUCER_ID_POSITION + Long.BYTES) {
             return Optional.empty();
         }
         long producerId = batch.getLong(batch.position() + BatchHeader.PRODUCER_ID_POSITION);
@@ -129,14 +130,14 @@ public record Caller(
             return Optional.empty();
         }
         if (producerName.isEmpty()) {
-            return gatekeeper
-                    .rights()
+            return authorizer
+                    .acls()
                     .producerNames()
                     .guarding(identity, producerId, metadataVersion())
-                    .flatMap(name -> refusal(Operation.WRITE, name));
+                    .flatMap(name -> authorize(Operation.WRITE, name));
         }
         return NamedProducerId.of(producerName) == producerId
-                ? refusalToWriteAs(producerName)
+                ? authorizeProducer(producerName)
                 : Optional.of(new Failure(
                         ErrorCode.INVALID_REQUEST, "the batch's producer id is not that of its producer_name"));
     }
@@ -154,7 +155,7 @@ public record Caller(
     }
 
     private int metadataVersion() {
-        return gatekeeper.image().metadataVersion();
+        return authorizer.image().metadataVersion();
     }
 
     /**
@@ -162,7 +163,8 @@ public record Caller(
      * read.
      */
     public String readerOf(String pattern) {
-        boolean isKept = isJudged() && !pattern.isEmpty() && Feature.ACCESS_CONTROL.isSupportedAt(metadataVersion());
+        boolean isKept =
+                isSubjectToAcls() && !pattern.isEmpty() && Feature.ACCESS_CONTROL.isSupportedAt(metadataVersion());
         return isKept ? identity.text() : "";
     }
 
@@ -170,19 +172,19 @@ public record Caller(
     public Optional<Quota> quota(Quota.Kind kind) {
         return identity.isBroker() || isCharged
                 ? Optional.empty()
-                : gatekeeper.rights().quota(kind, identity.name(), clientId);
+                : authorizer.acls().quota(kind, identity.name(), clientId);
     }
 
     public void charge(Quota.Kind kind, double amount) {
         quota(kind)
-                .ifPresent(quota -> gatekeeper
+                .ifPresent(quota -> authorizer
                         .buckets()
-                        .charge(bucket(quota), amount, gatekeeper.clock().nowMs()));
+                        .charge(bucket(quota), amount, authorizer.clock().nowMs()));
     }
 
     /** Records the time for which the caller is throttled. */
     public void throttled(long ms) {
-        gatekeeper.throttled(ms);
+        authorizer.throttled(ms);
         meter.throttled(ms);
     }
 
@@ -197,13 +199,13 @@ public record Caller(
 
     private long debtMs(Quota.Kind kind) {
         return quota(kind)
-                .map(quota -> gatekeeper
+                .map(quota -> authorizer
                         .buckets()
-                        .delayMs(bucket(quota), gatekeeper.clock().nowMs()))
+                        .delayMs(bucket(quota), authorizer.clock().nowMs()))
                 .orElse(0L);
     }
 
-    private Buckets.Key bucket(Quota quota) {
-        return Buckets.Key.of(quota, identity.name(), clientId);
+    private QuotaTokenBuckets.Key bucket(Quota quota) {
+        return QuotaTokenBuckets.Key.of(quota, identity.name(), clientId);
     }
 }

@@ -9,7 +9,7 @@ public final class QuotaUsedUpException extends RuntimeException {
 
     private final long delayMs;
 
-    public QuotaUsedUpException(Identity who, long delayMs) {
+    public QuotaUsedUpException(CallerIdentity who, long delayMs) {
         super("a quota of " + who.principal() + " is used up for " + delayMs + " ms", null, false, false);
         this.delayMs = delayMs;
     }

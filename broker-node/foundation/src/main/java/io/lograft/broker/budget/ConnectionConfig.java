@@ -7,19 +7,19 @@ import java.util.Map;
  * The settings for clients' connections, with Kafka's meanings.
  *
  * @param clientsMax {@code max.connections}; {@link #UNLIMITED} leaves it to the heap and the limit on open files
- * @param ofAddressMax {@code max.connections.per.ip}
+ * @param perAddressMax {@code max.connections.per.ip}
  * @param overrides {@code max.connections.per.ip.overrides}, by IP address
  * @param perSecondMax {@code max.connection.creation.rate}, for the ports of Kafka's protocol together
  * @param idleMax {@code connections.max.idle.ms}; zero or less keeps idle connections open
- * @param failedSignInDelay {@code connection.failed.authentication.delay.ms}
+ * @param failedAuthenticationDelay {@code connection.failed.authentication.delay.ms}
  */
 public record ConnectionConfig(
         int clientsMax,
-        int ofAddressMax,
+        int perAddressMax,
         Map<String, Integer> overrides,
         int perSecondMax,
         Duration idleMax,
-        Duration failedSignInDelay) {
+        Duration failedAuthenticationDelay) {
     public static final int UNLIMITED = Integer.MAX_VALUE;
 
     /** Kafka's Java clients close idle connections after 9 minutes, and do better if the broker does not do it first. */
@@ -31,6 +31,6 @@ public record ConnectionConfig(
     }
 
     public int maxOf(String address) {
-        return overrides.getOrDefault(address, ofAddressMax);
+        return overrides.getOrDefault(address, perAddressMax);
     }
 }

@@ -6,12 +6,12 @@ package io.lograft.broker.budget;
  * @param descriptors the file descriptors for connections to the gRPC and Kafka ports
  * @param reserve how many of those are kept for brokers and unauthenticated connections
  * @param clientsMax the limit on authenticated client connections
- * @param newMax the limit on connections that have not authenticated yet
+ * @param unauthenticatedMax the limit on connections that have not authenticated yet
  * @param httpMax the limit for the HTTP port, which is separate so that probes get through
  */
-public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int newMax, int httpMax) {
+public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int unauthenticatedMax, int httpMax) {
     /** A connection that is proxied to another port takes its own descriptor, and both ends of a second connection. */
-    static final int CARRIED_DESCRIPTORS = 3;
+    static final int PROXIED_DESCRIPTORS = 3;
 
     private static final int RESERVE_MIN = 32;
     private static final int HTTP_MIN = 16;
@@ -31,7 +31,7 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
      * buffer a request before it authenticates.
      */
     int registryMax() {
-        return Math.max(httpMax, Math.min(descriptors / 4, newMax / 2));
+        return Math.max(httpMax, Math.min(descriptors / 4, unauthenticatedMax / 2));
     }
 
     /**

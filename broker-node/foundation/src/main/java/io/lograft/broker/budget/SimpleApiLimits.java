@@ -3,7 +3,7 @@ package io.lograft.broker.budget;
 /** How many streams and calls of the simple API one user may have open at a broker. */
 public record SimpleApiLimits(int publishStreams, int subscribeStreams, int publishCalls, int fetchCalls) {
     public static SimpleApiLimits ofHeap(long heapBytes) {
-        int moreMib = Math.clamp((heapBytes - MemoryUse.SMALLEST_HEAP_BYTES) >> 20, 0, 1 << 20);
+        int moreMib = Math.clamp((heapBytes - MemoryBudgetCategory.SMALLEST_HEAP_BYTES) >> 20, 0, 1 << 20);
         return new SimpleApiLimits(256 + 8 * moreMib, 256 + 3 * moreMib, 1_000 + 4 * moreMib, 64 + moreMib);
     }
 }

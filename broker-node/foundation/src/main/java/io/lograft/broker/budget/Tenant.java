@@ -1,10 +1,10 @@
 package io.lograft.broker.budget;
 
-import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.CallerIdentity;
 
 /** The party that is charged for a share of a broker's resources: a user, or the IP address of an anonymous client. */
 public record Tenant(String name) {
-    public static Tenant of(Identity who) {
+    public static Tenant of(CallerIdentity who) {
         return who.isAnonymous() ? at(who.host()) : new Tenant(who.principal());
     }
 

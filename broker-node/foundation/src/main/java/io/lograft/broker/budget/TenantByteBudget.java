@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A memory budget that tenants share as in a {@link Pool}, but in which requests wait instead of being rejected.
+ * A memory budget that tenants share as in a {@link TenantFairSharePool}, but in which requests wait instead of being
+ * rejected.
  *
  * <p>Each tenant's requests are granted in order, and tenants are served round-robin. A tenant that waits for its own
  * share blocks no other. A tenant that holds little needs only free bytes, and keeps its turn until there are enough,
@@ -57,7 +58,7 @@ public final class TenantByteBudget {
     }
 
     private long counted(long bytes) {
-        return Math.min(bytes, Pool.shareOf(size));
+        return Math.min(bytes, TenantFairSharePool.shareOf(size));
     }
 
     private boolean holdsLittle(Holder holder) {
@@ -66,7 +67,7 @@ public final class TenantByteBudget {
 
     private boolean allows(Holder holder, long bytes) {
         long free = size - held - bytes;
-        return holdsLittle(holder) ? free >= 0 : Pool.isWithinShare(holder.held + bytes, free);
+        return holdsLittle(holder) ? free >= 0 : TenantFairSharePool.isWithinShare(holder.held + bytes, free);
     }
 
     private boolean isTurnKept() {
@@ -104,7 +105,7 @@ public final class TenantByteBudget {
         return granted;
     }
 
-    private static void tell(List<Waiter> granted) {
+    private static void notifyGranted(List<Waiter> granted) {
         for (int i = 0; i < granted.size(); i++) {
             granted.get(i).granted().run();
         }
@@ -142,7 +143,7 @@ public final class TenantByteBudget {
                     holder.waiters.addLast(new Waiter(this, counted(bytes), granted));
                 }
             }
-            tell(others);
+            notifyGranted(others);
             return isTaken;
         }
 
@@ -157,7 +158,7 @@ public final class TenantByteBudget {
                 }
                 granted = grant();
             }
-            tell(granted);
+            notifyGranted(granted);
             return wasWaiting;
         }
 
@@ -169,7 +170,7 @@ public final class TenantByteBudget {
                 granted = grant();
                 forgetIfUnused(holder);
             }
-            tell(granted);
+            notifyGranted(granted);
         }
 
         /** No more requests come. Those that have taken bytes, or wait for them, still release them. */

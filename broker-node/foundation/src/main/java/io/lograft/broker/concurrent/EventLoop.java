@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Runs tasks one after the other: those that other threads send, and timers. Objects that belong to a loop need no
- * locks. A loop has a thread of its own, or is a {@link SharedLoop}.
+ * locks. A loop has a thread of its own, or is a {@link SharedThreadEventLoop}.
  *
  * <p>Tasks must not block on network, fsync or another loop. A task that throws means that one of our invariants is
  * broken: the loop gives the throwable to the fatal handler, which is expected to end the process, and stops.

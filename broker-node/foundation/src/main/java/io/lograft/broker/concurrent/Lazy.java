@@ -5,23 +5,23 @@ import java.util.function.Supplier;
 
 /** A value that is computed on first use. Thread-safe: other threads wait for the first. */
 public final class Lazy<T> {
-    private final Supplier<T> maker;
-    private T made;
+    private final Supplier<T> factory;
+    private T instance;
 
-    public Lazy(Supplier<T> maker) {
-        this.maker = maker;
+    public Lazy(Supplier<T> factory) {
+        this.factory = factory;
     }
 
     /** Returns the value, and computes it if necessary. */
     public synchronized T value() {
-        if (made == null) {
-            made = maker.get();
+        if (instance == null) {
+            instance = factory.get();
         }
-        return made;
+        return instance;
     }
 
     /** Returns the value if it has been computed. */
-    public synchronized Optional<T> ifMade() {
-        return Optional.ofNullable(made);
+    public synchronized Optional<T> ifCreated() {
+        return Optional.ofNullable(instance);
     }
 }

@@ -2,7 +2,10 @@ package io.lograft.broker.concurrent;
 
 import java.util.concurrent.Executor;
 
-/** Gives a broker its threads: {@link SystemThreads}, or the simulator's, which all run in one under virtual time. */
+/**
+ * Gives a broker its threads: {@link PlatformThreadSource}, or the simulator's, which all run in one under virtual
+ * time.
+ */
 public interface ThreadSource {
     EventLoop loop(String name, Clock clock);
 

@@ -58,7 +58,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     }
 
     private final Channel channel;
-    private final Routes routes;
+    private final HttpRouter routes;
     private final Executor threads;
     private final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
     private int waitingBytes;
@@ -69,14 +69,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     /** True while a refused body may still arrive. Closing the connection then would destroy the refusal. */
     private boolean isBodyPending;
 
-    private HttpConnection(Channel channel, Routes routes, Executor threads) {
+    private HttpConnection(Channel channel, HttpRouter routes, Executor threads) {
         this.channel = channel;
         this.routes = routes;
         this.threads = threads;
     }
 
     /** Adds the handlers to a new connection, on its loop. */
-    static void serve(Channel channel, Routes routes, Executor threads) {
+    static void serve(Channel channel, HttpRouter routes, Executor threads) {
         HttpConnection connection = new HttpConnection(channel, routes, threads);
         channel.pipeline().addLast(new HttpResponseEncoder(), new WebRequestDecoder(routes.bodies()), connection);
         connection.enter(Phase.IDLE);
@@ -129,11 +129,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     private void accept(Arrival request) {
         waiting.add(request);
         if (phase != Phase.ANSWERING) {
-            answerNext();
+            serveNext();
         }
     }
 
-    private void answerNext() {
+    private void serveNext() {
         Arrival next = waiting.poll();
         if (next instanceof Complete complete) {
             enter(Phase.ANSWERING);
@@ -180,7 +180,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
         channel.writeAndFlush(message).addListener(written -> {
             onEnd.run();
             if (written.isSuccess() && channel.isActive()) {
-                answerNext();
+                serveNext();
             } else {
                 channel.close();
             }

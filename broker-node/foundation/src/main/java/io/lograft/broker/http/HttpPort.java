@@ -3,7 +3,7 @@ package io.lograft.broker.http;
 import io.lograft.broker.transport.BrokerTls;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.GrpcTransport;
-import io.lograft.broker.transport.ServerPort;
+import io.lograft.broker.transport.TcpListener;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 
 /** The HTTP port of a broker. It takes TLS and plaintext alike, so that probes need no certificate. */
 public final class HttpPort implements AutoCloseable {
-    private final ServerPort port;
+    private final TcpListener port;
 
     /**
      * Listens from now on.
@@ -26,11 +26,11 @@ public final class HttpPort implements AutoCloseable {
             GrpcTransport transport,
             Optional<BrokerTls> tls,
             InetSocketAddress address,
-            Routes routes,
+            HttpRouter routes,
             Executor threads,
             BiConsumer<ConnectionAdmission, Channel> admitting)
             throws IOException {
-        port = new ServerPort(transport.httpServer(), address, connection -> {
+        port = new TcpListener(transport.httpServer(), address, connection -> {
             // A client such as netcat ends its half of the connection, and then waits for the response.
             connection.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             tls.ifPresent(present -> connection.pipeline().addLast(present.forHttp()));

@@ -54,7 +54,7 @@ public record WebRequest(
 
     /** True for GET and HEAD. */
     public boolean isRead() {
-        return Routes.READS.contains(method);
+        return HttpRouter.READS.contains(method);
     }
 
     /** The first value of a header. */

@@ -1,8 +1,8 @@
 package io.lograft.broker.http;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.transport.BrokerTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -72,10 +72,10 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     /** The end of a body that was refused. */
     record Discarded() implements Arrival {}
 
-    private final BodyBudget budget;
+    private final HttpBodyMemoryBudget budget;
 
     /** Null unless a large body is arriving. */
-    private Pool.Lease largeBytes;
+    private TenantFairSharePool.Lease largeBytes;
 
     private HttpRequest head;
     private ByteString.Output body = ByteString.newOutput();
@@ -83,7 +83,7 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     private int headerCount;
     private volatile boolean hasInputEnded;
 
-    WebRequestDecoder(BodyBudget budget) {
+    WebRequestDecoder(HttpBodyMemoryBudget budget) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)
@@ -146,7 +146,8 @@ final class WebRequestDecoder extends HttpRequestDecoder {
         long after = (long) before + piece.readableBytes();
         if (after > budget.bytesMax()) {
             refuse(tooLarge(), context);
-        } else if (after > BodyBudget.SMALL_BYTES_MAX && !takeRoom(piece.readableBytes(), context.channel())) {
+        } else if (after > HttpBodyMemoryBudget.SMALL_BYTES_MAX
+                && !takeRoom(piece.readableBytes(), context.channel())) {
             refuse(WebResponse.line(503, "too many large requests are arriving; try again"), context);
         } else {
             body.write(ByteBufUtil.getBytes(piece), 0, piece.readableBytes());

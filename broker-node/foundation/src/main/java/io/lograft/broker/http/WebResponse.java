@@ -1,6 +1,6 @@
 package io.lograft.broker.http;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.model.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ public record WebResponse(int status, Map<String, String> headers, String body, 
         return of(status, "text/plain; charset=utf-8", text + "\n");
     }
 
-    public static WebResponse refusal(RefusedException refused) {
+    public static WebResponse refusal(RequestFailedException refused) {
         return refusal(refused.refusal().code(), refused.getMessage());
     }
 

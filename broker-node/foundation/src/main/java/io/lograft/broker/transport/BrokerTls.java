@@ -5,7 +5,7 @@ import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.lograft.broker.access.login.BrokerCertificates;
-import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
@@ -40,8 +40,8 @@ import javax.net.ssl.SSLSession;
  */
 public final class BrokerTls {
     private static final int TLS_HANDSHAKE = 0x16;
-    private static final long FIRST_LOOK_MS = 3_000;
-    private static final long LOOK_MS = 1_000;
+    private static final long FIRST_CHECK_MS = 3_000;
+    private static final long CHECK_INTERVAL_MS = 1_000;
 
     static {
         // A resumed session has the certificate of the first one, which may have been renewed since. Read once by
@@ -50,22 +50,24 @@ public final class BrokerTls {
     }
 
     private final BrokerCertificates certificates;
-    private final Logins logins;
+    private final CredentialAuthenticator credentialAuth;
     private final SslContext grpc;
     private final SslContext kafka;
     private final SslContext http;
     private final SslContext dialling;
 
-    public BrokerTls(BrokerCertificates certificates, Logins logins, TlsChoice choice) throws SSLException {
+    public BrokerTls(
+            BrokerCertificates certificates, CredentialAuthenticator credentialAuth, TlsVersionsAndCiphers choice)
+            throws SSLException {
         this.certificates = certificates;
-        this.logins = logins;
+        this.credentialAuth = credentialAuth;
         // A TLS handshake proves possession of the key, but cannot explain a rejection. So the gRPC interceptor checks
         // the certificate.
-        grpc = choice.buildForGrpc(server(ServerKeys.Preference.OWN, chain -> {}));
-        kafka = choice.build(server(ServerKeys.Preference.PUBLIC, new KnownClients()));
+        grpc = choice.buildForGrpc(server(SniCertificateSelector.Preference.OWN, chain -> {}));
+        kafka = choice.build(server(SniCertificateSelector.Preference.PUBLIC, new KnownClients()));
         // Browsers offer every certificate that they have unless authorities are named, and only the JDK names them
         // afresh for each handshake.
-        http = choice.build(server(ServerKeys.Preference.PUBLIC, new KnownClients() {
+        http = choice.build(server(SniCertificateSelector.Preference.PUBLIC, new KnownClients() {
                     @Override
                     public List<X509Certificate> issuers() {
                         TlsFiles.Content now = certificates.content();
@@ -85,8 +87,8 @@ public final class BrokerTls {
         }
     }
 
-    private SslContextBuilder server(ServerKeys.Preference preference, LiveTrust.Clients clients) {
-        return SslContextBuilder.forServer(new ServerKeys(certificates, preference))
+    private SslContextBuilder server(SniCertificateSelector.Preference preference, LiveTrust.Clients clients) {
+        return SslContextBuilder.forServer(new SniCertificateSelector(certificates, preference))
                 .trustManager(new LiveTrust(certificates::content, clients))
                 .clientAuth(ClientAuth.OPTIONAL)
                 .sessionTimeout(1);
@@ -139,10 +141,10 @@ public final class BrokerTls {
             @Override
             public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
                 return new FirstByte("grpc", (context, isTls) -> {
-                    var way = isTls
+                    var negotiator = isTls
                             ? InternalProtocolNegotiators.serverTls(grpc)
                             : InternalProtocolNegotiators.serverPlaintext();
-                    context.pipeline().addAfter(context.name(), null, way.newHandler(calls));
+                    context.pipeline().addAfter(context.name(), null, negotiator.newHandler(calls));
                     // gRPC has fired the event before this handler was there.
                     context.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
                 });
@@ -167,21 +169,21 @@ public final class BrokerTls {
             boolean isTls = isHandshake(first);
             chosen.accept(context, isTls);
             if (isTls) {
-                follow(context.channel(), protocol);
+                monitorHandshake(context.channel(), protocol);
             }
             context.pipeline().remove(this);
         }
     }
 
-    private void follow(Channel connection, String protocol) {
+    private void monitorHandshake(Channel connection, String protocol) {
         String host =
                 ((InetSocketAddress) connection.remoteAddress()).getAddress().getHostAddress();
         SslHandler handler = connection.pipeline().get(SslHandler.class);
         handler.handshakeFuture().addListener(shaken -> {
             if (shaken.isSuccess()) {
-                closeWhenLapsed(connection, handler.engine().getSession());
+                closeWhenInvalid(connection, handler.engine().getSession());
             } else if (shaken.cause() instanceof SSLException failed) {
-                logins.failed(
+                credentialAuth.failed(
                         protocol,
                         host,
                         Failure.unauthenticated(Certificates.complaint(failed)
@@ -193,18 +195,18 @@ public final class BrokerTls {
     /**
      * Closes the connection once its certificate or CA is no longer valid. The client reconnects with its current ones.
      */
-    private void closeWhenLapsed(Channel connection, SSLSession session) {
-        Future<?> looks = connection
+    private void closeWhenInvalid(Channel connection, SSLSession session) {
+        Future<?> checks = connection
                 .eventLoop()
                 .scheduleWithFixedDelay(
                         () -> {
                             if (certificates.holder(session).isEmpty()) {
-                                Closings.soon(connection);
+                                ConnectionCloser.closeGracefully(connection);
                             }
                         },
-                        FIRST_LOOK_MS,
-                        LOOK_MS,
+                        FIRST_CHECK_MS,
+                        CHECK_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
-        connection.closeFuture().addListener(closed -> looks.cancel(false));
+        connection.closeFuture().addListener(closed -> checks.cancel(false));
     }
 }

@@ -1,15 +1,15 @@
 package io.lograft.broker.transport;
 
-import io.lograft.broker.budget.AcceptPace;
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionLimitTracker;
+import io.lograft.broker.budget.ConnectionLimitTracker.Closing;
 import io.lograft.broker.budget.ConnectionLimits;
-import io.lograft.broker.budget.ConnectionTable;
-import io.lograft.broker.budget.ConnectionTable.Closing;
-import io.lograft.broker.budget.Limit;
-import io.lograft.broker.budget.MemoryUse;
+import io.lograft.broker.budget.ConnectionRateLimiter;
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.budget.UnverifiedMemory;
+import io.lograft.broker.budget.UnverifiedBrokerMemoryLimiter;
 import io.lograft.client.transport.Http2Tuning;
 import io.lograft.model.Failure;
 import io.netty.channel.Channel;
@@ -32,52 +32,55 @@ import java.util.function.Function;
 
 /**
  * Enforces the connection limits on a broker's ports. Gives each accepted connection a {@link ConnectionPermit}, and
- * closes those that the {@link ConnectionTable} rejects or evicts. Thread-safe.
+ * closes those that the {@link ConnectionLimitTracker} rejects or evicts. Thread-safe.
  */
 public final class ConnectionAdmission {
     /** The time within which a client must authenticate. */
-    public static final Duration SIGN_IN_TIME = Duration.ofSeconds(30);
+    public static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * If more connections than this are waiting to be registered or closed, the ports pause briefly after each accept.
      */
     private static final int IN_TRANSIT_MAX = 16;
 
-    private static final long BREATH_MS = 2;
+    private static final long ACCEPT_BACKOFF_MS = 2;
 
     /** Connections that wait for their loop, to be admitted or to be closed. With many loops, a port can outrun them. */
     private final AtomicInteger inTransit = new AtomicInteger();
 
     private final ConnectionConfig config;
     private final ConnectionLimits limits;
-    private final Budgets budgets;
-    private final Optional<Duration> signInTime;
-    private final AcceptPace pace;
-    private final WindowMemory windows = new WindowMemory();
+    private final BrokerResourcePools budgets;
+    private final Optional<Duration> authenticationTimeout;
+    private final ConnectionRateLimiter rateLimiter;
+    private final Http2WindowMemoryBudget windows = new Http2WindowMemoryBudget();
     /** A large frame is buffered until it is complete, so only a few connections may send such frames. */
     private final Semaphore largeFrames =
-            new Semaphore((int) (MemoryUse.LARGE_FRAMES.bytesOfThisProcess() / Http2Tuning.FRAME_BYTES_MAX));
+            new Semaphore((int) (MemoryBudgetCategory.LARGE_FRAMES.bytesOfThisProcess() / Http2Tuning.FRAME_BYTES_MAX));
 
-    private final UnverifiedMemory<ConnectionPermit> unverified;
+    private final UnverifiedBrokerMemoryLimiter<ConnectionPermit> unverified;
     private final Map<List<SocketAddress>, ConnectionPermit> grpcPermits = new ConcurrentHashMap<>();
     /** Guarded by its own monitor. */
-    private final ConnectionTable<ConnectionPermit> table;
+    private final ConnectionLimitTracker<ConnectionPermit> table;
 
     /**
      * Starts without connections.
      *
-     * @param signInTime empty if clients need not authenticate, in which case they may connect long before their first
-     *     request
+     * @param authenticationTimeout empty if clients need not authenticate, in which case they may connect long before
+     *     their first request
      */
     public ConnectionAdmission(
-            ConnectionConfig config, ConnectionLimits limits, Budgets budgets, Optional<Duration> signInTime) {
+            ConnectionConfig config,
+            ConnectionLimits limits,
+            BrokerResourcePools budgets,
+            Optional<Duration> authenticationTimeout) {
         this.config = config;
         this.limits = limits;
         this.budgets = budgets;
-        this.signInTime = signInTime;
-        this.pace = new AcceptPace(config.perSecondMax());
-        this.unverified = new UnverifiedMemory<>(budgets.unverifiedBytesMax());
-        this.table = new ConnectionTable<>(config, limits);
+        this.authenticationTimeout = authenticationTimeout;
+        this.rateLimiter = new ConnectionRateLimiter(config.perSecondMax());
+        this.unverified = new UnverifiedBrokerMemoryLimiter<>(budgets.unverifiedBytesMax());
+        this.table = new ConnectionLimitTracker<>(config, limits);
     }
 
     /** Creates an instance with the default settings, and no limit on open files. */
@@ -85,7 +88,7 @@ public final class ConnectionAdmission {
         return new ConnectionAdmission(
                 ConnectionConfig.DEFAULT,
                 ConnectionLimits.of(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory(), ConnectionConfig.UNLIMITED),
-                Budgets.ofThisProcess(),
+                BrokerResourcePools.ofThisProcess(),
                 Optional.empty());
     }
 
@@ -97,11 +100,11 @@ public final class ConnectionAdmission {
         return limits;
     }
 
-    public Budgets budgets() {
+    public BrokerResourcePools budgets() {
         return budgets;
     }
 
-    WindowMemory windows() {
+    Http2WindowMemoryBudget windows() {
         return windows;
     }
 
@@ -109,8 +112,8 @@ public final class ConnectionAdmission {
         return largeFrames;
     }
 
-    public ConnectionTable.Census census() {
-        return decide(ConnectionTable::census);
+    public ConnectionLimitTracker.Counts counts() {
+        return withTable(ConnectionLimitTracker::counts);
     }
 
     /** The permit of the gRPC connection with these ends; empty if it is closed. */
@@ -127,45 +130,45 @@ public final class ConnectionAdmission {
         List<SocketAddress> ends = List.of(connection.remoteAddress(), connection.localAddress());
         grpcPermits.put(ends, permit);
         connection.closeFuture().addListener(closed -> grpcPermits.remove(ends, permit));
-        decide(all -> all.arrive(permit, permit.address())).forEach(this::close);
-        awaitSignIn(permit, connection);
+        withTable(all -> all.arrive(permit, permit.address())).forEach(this::close);
+        awaitAuthentication(permit, connection);
     }
 
     public void acceptKafka(Channel connection) {
         ConnectionPermit permit = permit(connection);
-        decide(all -> all.arriveAsClient(permit, permit.address())).forEach(this::close);
-        awaitSignIn(permit, connection);
+        withTable(all -> all.arriveAsClient(permit, permit.address())).forEach(this::close);
+        awaitAuthentication(permit, connection);
     }
 
     public void acceptHttp(Channel connection) {
         ConnectionPermit permit = permit(connection);
-        decide(all -> all.arriveForHttp(permit, permit.address())).forEach(this::close);
+        withTable(all -> all.arriveForHttp(permit, permit.address())).forEach(this::close);
     }
 
     public void acceptRegistry(Channel connection) {
         ConnectionPermit permit = permit(connection);
-        decide(all -> all.arriveForRegistry(permit, permit.address())).forEach(this::close);
+        withTable(all -> all.arriveForRegistry(permit, permit.address())).forEach(this::close);
     }
 
     public void acceptRest(Channel connection) {
         ConnectionPermit permit = permit(connection);
-        decide(all -> all.arriveForRest(permit, permit.address())).forEach(this::close);
+        withTable(all -> all.arriveForRest(permit, permit.address())).forEach(this::close);
     }
 
     private ConnectionPermit permit(Channel connection) {
         ConnectionPermit permit = new ConnectionPermit(this, connection);
-        connection.closeFuture().addListener(closed -> decide(all -> all.remove(permit)));
+        connection.closeFuture().addListener(closed -> withTable(all -> all.remove(permit)));
         return permit;
     }
 
-    private void awaitSignIn(ConnectionPermit permit, Channel connection) {
-        signInTime.ifPresent(time -> {
+    private void awaitAuthentication(ConnectionPermit permit, Channel connection) {
+        authenticationTimeout.ifPresent(time -> {
             Runnable check = () -> {
-                if (!permit.isSettled()) {
+                if (!permit.isAdmitted()) {
                     String why =
                             "a client at " + permit.address() + " did not sign in within " + time.toSeconds() + " s";
-                    budgets.refusals().refuse(Limit.SIGN_IN_TIME, why);
-                    Closings.soon(connection);
+                    budgets.refusals().refuse(ResourceLimitKind.SIGN_IN_TIME, why);
+                    ConnectionCloser.closeGracefully(connection);
                 }
             };
             Future<?> timer = connection.eventLoop().schedule(check, time.toMillis(), TimeUnit.MILLISECONDS);
@@ -177,8 +180,8 @@ public final class ConnectionAdmission {
      * Applies the client limits. Returns the reason if the client is rejected, and the caller must then close its
      * connection.
      */
-    Optional<Failure> signIn(ConnectionPermit permit, String address, Tenant tenant) {
-        Optional<Closing<ConnectionPermit>> closing = decide(all -> all.signIn(permit, address, tenant));
+    Optional<Failure> admitClient(ConnectionPermit permit, String address, Tenant tenant) {
+        Optional<Closing<ConnectionPermit>> closing = withTable(all -> all.admitClient(permit, address, tenant));
         if (closing.isPresent() && closing.get().connection() == permit) {
             return closing.map(own -> budgets.refusals().refuse(own.limit(), own.why()));
         }
@@ -186,16 +189,16 @@ public final class ConnectionAdmission {
         return Optional.empty();
     }
 
-    boolean signInBroker(ConnectionPermit permit) {
-        return decide(all -> all.signInBroker(permit));
+    boolean admitBroker(ConnectionPermit permit) {
+        return withTable(all -> all.admitBroker(permit));
     }
 
-    boolean signInUnverified(ConnectionPermit permit) {
+    boolean admitUnverified(ConnectionPermit permit) {
         Optional<Closing<ConnectionPermit>> displaced;
         boolean isAdmitted;
         synchronized (table) {
             displaced = table.makeRoomForUnverified();
-            isAdmitted = table.signInUnverified(permit, permit.address());
+            isAdmitted = table.admitUnverified(permit, permit.address());
         }
         displaced.ifPresent(this::close);
         if (isAdmitted) {
@@ -210,19 +213,21 @@ public final class ConnectionAdmission {
         for (ConnectionPermit largest : unverified.count(permit, bytes)) {
             String why = "closed a connection from " + largest.address()
                     + " that claims to be a broker's, because such connections hold too much memory";
-            largest.channel().eventLoop().execute(() -> close(new Closing<>(largest, Limit.UNVERIFIED_BROKERS, why)));
+            largest.channel()
+                    .eventLoop()
+                    .execute(() -> close(new Closing<>(largest, ResourceLimitKind.UNVERIFIED_BROKERS, why)));
         }
     }
 
-    void carry(ConnectionPermit permit) {
+    void markProxied(ConnectionPermit permit) {
         synchronized (table) {
-            table.carry(permit);
+            table.markProxied(permit);
         }
     }
 
-    private <T> T decide(Function<ConnectionTable<ConnectionPermit>, T> question) {
+    private <T> T withTable(Function<ConnectionLimitTracker<ConnectionPermit>, T> action) {
         synchronized (table) {
-            return question.apply(table);
+            return action.apply(table);
         }
     }
 
@@ -231,23 +236,26 @@ public final class ConnectionAdmission {
         Channel connection = closing.connection().channel();
         inTransit.incrementAndGet();
         connection.closeFuture().addListener(closed -> inTransit.decrementAndGet());
-        Closings.now(connection);
+        ConnectionCloser.closeNow(connection);
     }
 
     /**
      * Returns a handler for a listening socket that leaves connections in the kernel's queue while they arrive too
      * fast.
      */
-    public ChannelHandler pacing() {
-        return pacing(pace, () -> decide(ConnectionTable::isCrowdedByCarried));
+    public ChannelHandler acceptThrottle() {
+        return acceptThrottle(rateLimiter, () -> withTable(ConnectionLimitTracker::isCrowdedByProxied));
     }
 
-    /** Returns a handler like {@link #pacing}, but without the configured rate limit, which must not delay brokers. */
-    ChannelHandler grpcPacing() {
-        return pacing(new AcceptPace(ConnectionConfig.UNLIMITED), () -> false);
+    /**
+     * Returns a handler like {@link #acceptThrottle}, but without the configured rate limit, which must not delay
+     * brokers.
+     */
+    ChannelHandler grpcAcceptThrottle() {
+        return acceptThrottle(new ConnectionRateLimiter(ConnectionConfig.UNLIMITED), () -> false);
     }
 
-    private ChannelHandler pacing(AcceptPace rate, BooleanSupplier isCrowded) {
+    private ChannelHandler acceptThrottle(ConnectionRateLimiter rate, BooleanSupplier isCrowded) {
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext port, Object accepted) {
@@ -256,7 +264,7 @@ public final class ConnectionAdmission {
                 // Connections that were accepted together may still come after a pause has begun.
                 if (port.channel().config().isAutoRead()) {
                     boolean isAhead = inTransit.get() > IN_TRANSIT_MAX || isCrowded.getAsBoolean();
-                    pause(port, isAhead ? Math.max(pauseMs, BREATH_MS) : pauseMs);
+                    pause(port, isAhead ? Math.max(pauseMs, ACCEPT_BACKOFF_MS) : pauseMs);
                 }
                 port.fireChannelRead(accepted);
                 if (accepted instanceof Channel connection && connection.isOpen()) {
@@ -275,7 +283,7 @@ public final class ConnectionAdmission {
     }
 
     private void pause(ChannelHandlerContext port, long forRateMs) {
-        long pauseMs = forRateMs > 0 ? forRateMs : decide(ConnectionTable::takeAcceptPauseMs);
+        long pauseMs = forRateMs > 0 ? forRateMs : withTable(ConnectionLimitTracker::takeAcceptPauseMs);
         port.channel().config().setAutoRead(pauseMs == 0);
         if (pauseMs > 0) {
             port.executor().schedule(() -> pause(port, 0), pauseMs, TimeUnit.MILLISECONDS);

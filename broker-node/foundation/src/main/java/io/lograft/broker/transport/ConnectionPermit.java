@@ -1,8 +1,8 @@
 package io.lograft.broker.transport;
 
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.budget.Pool;
+import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.Failure;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
@@ -16,8 +16,8 @@ import java.util.Optional;
  * client's address until it authenticates, and to its first user afterwards.
  *
  * <p>A broker's connection has no memory limits, because replication must continue while clients are rejected. If it
- * has presented no certificate, its memory is charged to {@link io.lograft.broker.budget.UnverifiedMemory}.
- * Thread-safe.
+ * has presented no certificate, its memory is charged to
+ * {@link io.lograft.broker.budget.UnverifiedBrokerMemoryLimiter}. Thread-safe.
  */
 public final class ConnectionPermit {
     private static final AttributeKey<ConnectionPermit> KEY = AttributeKey.valueOf("permit");
@@ -25,9 +25,9 @@ public final class ConnectionPermit {
     private final ConnectionAdmission admission;
     private final Channel channel;
     private final String address;
-    private final List<Pool.Lease> leases = new ArrayList<>();
+    private final List<TenantFairSharePool.Lease> leases = new ArrayList<>();
     private volatile Tenant tenant;
-    private volatile boolean isSettled;
+    private volatile boolean isAdmitted;
     private volatile boolean isBroker;
     private volatile boolean isUnverified;
     /**
@@ -58,14 +58,14 @@ public final class ConnectionPermit {
      * Makes the connection count as a client's or a broker's, if it does not yet. Returns why there is no room for it;
      * the caller then tells the client if it can, and calls {@link #close}.
      */
-    public Optional<Failure> signIn(Identity who) {
+    public Optional<Failure> admit(CallerIdentity who) {
         if (who.isBroker()) {
-            signInBroker();
+            admitBroker();
         }
-        if (isSettled) {
+        if (isAdmitted) {
             return Optional.empty();
         }
-        Optional<Failure> refusal = admission.signIn(this, who.host(), Tenant.of(who));
+        Optional<Failure> refusal = admission.admitClient(this, who.host(), Tenant.of(who));
         if (refusal.isEmpty()) {
             countFor(Tenant.of(who));
         }
@@ -73,18 +73,18 @@ public final class ConnectionPermit {
     }
 
     /** Admits the connection as that of a verified broker. */
-    public void signInBroker() {
-        if (!isBroker && !hasClaimed && admission.signInBroker(this)) {
+    public void admitBroker() {
+        if (!isBroker && !hasClaimed && admission.admitBroker(this)) {
             isBroker = true;
-            isSettled = true;
+            isAdmitted = true;
             endLeases();
         }
     }
 
     /** Admits a connection that claims to be a broker's without proof. */
-    public void signInUnverified() {
+    public void admitUnverified() {
         hasClaimed = true;
-        if (!isBroker && admission.signInUnverified(this)) {
+        if (!isBroker && admission.admitUnverified(this)) {
             divertLeases();
         }
     }
@@ -92,28 +92,28 @@ public final class ConnectionPermit {
     private synchronized void divertLeases() {
         isUnverified = true;
         isBroker = true;
-        isSettled = true;
+        isAdmitted = true;
         leases.forEach(this::divert);
     }
 
-    private void divert(Pool.Lease lease) {
+    private void divert(TenantFairSharePool.Lease lease) {
         lease.divertTo(bytes -> admission.countUnverified(this, bytes));
     }
 
     /** Marks the connection as proxied to the gRPC port, where it gets another permit. */
-    void carried() {
-        isSettled = true;
-        admission.carry(this);
+    void markProxied() {
+        isAdmitted = true;
+        admission.markProxied(this);
     }
 
     /** Closes the connection after its pending responses are sent. */
     public void close() {
-        Closings.soon(channel);
+        ConnectionCloser.closeGracefully(channel);
     }
 
     /** A lease that ends with the connection. */
-    synchronized Pool.Lease lease(Pool pool) {
-        Pool.Lease lease = pool.lease(tenant);
+    synchronized TenantFairSharePool.Lease lease(TenantFairSharePool pool) {
+        TenantFairSharePool.Lease lease = pool.lease(tenant);
         if (isUnverified) {
             divert(lease);
         } else if (hasLimits) {
@@ -126,17 +126,17 @@ public final class ConnectionPermit {
 
     private synchronized void countFor(Tenant user) {
         tenant = user;
-        isSettled = true;
+        isAdmitted = true;
         leases.forEach(lease -> lease.moveTo(user));
     }
 
     private synchronized void endLeases() {
         hasLimits = false;
-        leases.forEach(Pool.Lease::close);
+        leases.forEach(TenantFairSharePool.Lease::close);
     }
 
-    boolean isSettled() {
-        return isSettled;
+    boolean isAdmitted() {
+        return isAdmitted;
     }
 
     boolean isBroker() {

@@ -16,7 +16,7 @@ public interface Dialer {
     }
 
     /** Returns a dialer for heartbeats. Its channels use a thread that writes no log, so no disk can block them. */
-    default Dialer undisturbed() {
+    default Dialer forHeartbeats() {
         return this;
     }
 }

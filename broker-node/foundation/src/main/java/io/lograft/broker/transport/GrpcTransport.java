@@ -9,9 +9,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.client.transport.HostChannels;
+import io.lograft.client.transport.GrpcChannelBuilders;
 import io.lograft.client.transport.Http2Tuning;
-import io.lograft.client.transport.LinkWindows;
+import io.lograft.client.transport.Http2WindowTuner;
 import io.lograft.model.BrokerId;
 import io.lograft.wire.CallHeaders;
 import io.netty.bootstrap.ServerBootstrap;
@@ -59,7 +59,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      * came from Kafka, although no client may send them now. One that did not fit would repeatedly break the stream
      * that replicates all partitions of that leader.
      */
-    static final int ANSWER_BYTES_MAX = 80 << 20;
+    static final int RESPONSE_BYTES_MAX = 80 << 20;
 
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     /** gRPC allows no less. */
@@ -78,22 +78,22 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     private final Optional<BrokerTls> tls;
     private final UnaryOperator<NettyChannelBuilder> dialling;
     private final ConnectionAdmission admission;
-    private final Duration lookInterval;
-    private final ProxiedAddresses proxiedAddresses = new ProxiedAddresses();
+    private final Duration tickInterval;
+    private final ProxiedClientAddresses proxiedAddresses = new ProxiedClientAddresses();
     private final EventLoopGroup eventLoops;
     private final EventLoopGroup heartbeatLoop;
     private final EventLoopGroup httpLoop;
-    private final BlockedSockets blockedSockets = new BlockedSockets();
+    private final BlockedThreadSocketCloser blockedSockets = new BlockedThreadSocketCloser();
     private final ChannelFactory<ServerChannel> serverSockets;
     private final ChannelFactory<Channel> sockets;
 
     /** Starts {@code threads} network threads: epoll where the platform has it. */
     public GrpcTransport(int threads) {
-        this(threads, ConnectionAdmission.unconfigured(), ArrivingRequests.LOOK_INTERVAL);
+        this(threads, ConnectionAdmission.unconfigured(), GrpcInboundRequestLimiter.TICK_INTERVAL);
     }
 
-    GrpcTransport(int threads, ConnectionAdmission admission, Duration lookInterval) {
-        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext, admission, lookInterval);
+    GrpcTransport(int threads, ConnectionAdmission admission, Duration tickInterval) {
+        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext, admission, tickInterval);
     }
 
     /**
@@ -102,16 +102,16 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      */
     public static GrpcTransport of(
             int threads, BrokerId self, SecurityMode mode, Optional<BrokerTls> tls, ConnectionAdmission admission) {
-        Metadata word = new Metadata();
-        word.put(CallHeaders.PLAINTEXT_BROKER, self.toString());
+        Metadata brokerIdHeader = new Metadata();
+        brokerIdHeader.put(CallHeaders.PLAINTEXT_BROKER, self.toString());
         return new GrpcTransport(
                 threads,
                 tls,
                 channel -> mode == SecurityMode.REQUIRED
                         ? channel.sslContext(tls.orElseThrow().dialling())
-                        : channel.usePlaintext().intercept(MetadataUtils.newAttachHeadersInterceptor(word)),
+                        : channel.usePlaintext().intercept(MetadataUtils.newAttachHeadersInterceptor(brokerIdHeader)),
                 admission,
-                ArrivingRequests.LOOK_INTERVAL);
+                GrpcInboundRequestLimiter.TICK_INTERVAL);
     }
 
     private GrpcTransport(
@@ -119,15 +119,15 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
             Optional<BrokerTls> tls,
             UnaryOperator<NettyChannelBuilder> dialling,
             ConnectionAdmission admission,
-            Duration lookInterval) {
+            Duration tickInterval) {
         this.admission = admission;
-        this.lookInterval = lookInterval;
+        this.tickInterval = tickInterval;
         this.tls = tls;
         this.dialling = dialling;
         IoHandlerFactory polling;
         if (Epoll.isAvailable()) {
             polling = EpollIoHandler.newFactory();
-            serverSockets = () -> blockedSockets.watch(new EpollServerSocketChannel());
+            serverSockets = () -> blockedSockets.register(new EpollServerSocketChannel());
             sockets = EpollSocketChannel::new;
         } else {
             polling = NioIoHandler.newFactory();
@@ -162,7 +162,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     /** A builder for a server that listens at the address. */
     public NettyServerBuilder server(InetSocketAddress address) {
         NettyServerBuilder builder = Http2Tuning.applyTo(
-                NettyServerBuilder.forAddress(address), this::pacedSocket, this::admitOnceRegistered);
+                NettyServerBuilder.forAddress(address), this::throttledSocket, this::admitOnceRegistered);
         Duration idleMax = admission.config().idleMax();
         if (idleMax.isPositive()) {
             builder.maxConnectionIdle(idleMax.toMillis(), TimeUnit.MILLISECONDS);
@@ -179,9 +179,9 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    private ServerChannel pacedSocket() {
+    private ServerChannel throttledSocket() {
         ServerChannel listening = serverSockets.newChannel();
-        listening.pipeline().addLast(admission.grpcPacing());
+        listening.pipeline().addLast(admission.grpcAcceptThrottle());
         return listening;
     }
 
@@ -203,8 +203,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
             @Override
             public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
-                SilentClients.watch(calls, lookInterval);
-                ArrivingRequests.watch(calls, admission, lookInterval);
+                ClientHeartbeatMonitor.install(calls, tickInterval);
+                GrpcInboundRequestLimiter.install(calls, admission, tickInterval);
                 return next.newHandler(calls);
             }
 
@@ -228,8 +228,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      * Returns the first pipeline handler for a connection to a non-gRPC server. It proxies gRPC clients to this
      * address.
      */
-    public ChannelHandler detour(InetSocketAddress grpc) {
-        return new GrpcDetour(proxiedAddresses, grpc, Optional.empty());
+    public ChannelHandler grpcDetector(InetSocketAddress grpc) {
+        return new GrpcOnKafkaPortDetector(proxiedAddresses, grpc, Optional.empty());
     }
 
     /**
@@ -239,11 +239,11 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         return new ServerBootstrap().group(httpLoop).channelFactory(serverSockets);
     }
 
-    public BlockedSockets blockedSockets() {
+    public BlockedThreadSocketCloser blockedSockets() {
         return blockedSockets;
     }
 
-    public ProxiedAddresses proxiedAddresses() {
+    public ProxiedClientAddresses proxiedAddresses() {
         return proxiedAddresses;
     }
 
@@ -256,29 +256,29 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      */
     @Override
     public ManagedChannel channel(String host, int port) {
-        return channel(host, port, eventLoops, LinkWindows.Memory.UNBOUNDED);
+        return channel(host, port, eventLoops, Http2WindowTuner.Memory.UNBOUNDED);
     }
 
     @Override
     public Dialer forRelays() {
-        LinkWindows.Memory memory =
+        Http2WindowTuner.Memory memory =
                 admission.windows().ofRelays(admission.budgets().relayedResponses(), eventLoops);
         return (host, port) -> channel(host, port, eventLoops, memory);
     }
 
     @Override
-    public Dialer undisturbed() {
-        return (host, port) -> channel(host, port, heartbeatLoop, LinkWindows.Memory.UNBOUNDED);
+    public Dialer forHeartbeats() {
+        return (host, port) -> channel(host, port, heartbeatLoop, Http2WindowTuner.Memory.UNBOUNDED);
     }
 
-    private ManagedChannel channel(String host, int port, EventLoopGroup threads, LinkWindows.Memory memory) {
-        return dialling.apply(Http2Tuning.applyTo(HostChannels.to(host, port), sockets, memory))
+    private ManagedChannel channel(String host, int port, EventLoopGroup threads, Http2WindowTuner.Memory memory) {
+        return dialling.apply(Http2Tuning.applyTo(GrpcChannelBuilders.to(host, port), sockets, memory))
                 .eventLoopGroup(threads)
                 .withOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .directExecutor()
                 .disableRetry()
-                .maxInboundMessageSize(ANSWER_BYTES_MAX)
+                .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(UNANSWERED_SECONDS_MAX, TimeUnit.SECONDS)
                 .build();

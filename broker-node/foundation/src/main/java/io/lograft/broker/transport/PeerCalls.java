@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Makes unary gRPC calls to other brokers. A call is not retried, and its future fails with the call's status. Use
- * {@link RoutedCall} for a request that must not wait for a broker that has lost its leadership. Thread-safe.
+ * {@link LeaderAwarePeerCall} for a request that must not wait for a broker that has lost its leadership. Thread-safe.
  */
 public interface PeerCalls {
     /** The timeout for a call that is served from memory. */
-    long ANSWER_MS_MAX = 2_000;
+    long DEFAULT_TIMEOUT_MS = 2_000;
 
     /** Returns the channel to a broker, or empty if the metadata has no such broker. */
     Optional<? extends Channel> channelTo(BrokerId broker);
@@ -30,53 +30,54 @@ public interface PeerCalls {
      * Calls a broker with the default timeout. If this thread is serving a call, the new one inherits its context and
      * ends with it.
      */
-    default <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request) {
-        return ask(broker, method, request, ANSWER_MS_MAX);
+    default <Q, R> CompletableFuture<R> call(BrokerId broker, MethodDescriptor<Q, R> method, Q request) {
+        return call(broker, method, request, DEFAULT_TIMEOUT_MS);
     }
 
     /**
      * Calls a broker with this timeout. If this thread is serving a call, the new one inherits its context and ends
      * with it.
      */
-    default <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+    default <Q, R> CompletableFuture<R> call(
+            BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         Optional<? extends Channel> channel = channelTo(broker);
         if (channel.isEmpty()) {
             return CompletableFuture.failedFuture(unknown(broker.value()));
         }
-        CompletableFuture<R> answer = new CompletableFuture<>();
+        CompletableFuture<R> response = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(channel.get().newCall(method, options), request, new StreamObserver<R>() {
             @Override
             public void onNext(R value) {
-                answer.complete(value);
+                response.complete(value);
             }
 
             @Override
             public void onError(Throwable failure) {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
             }
 
             @Override
             public void onCompleted() {
-                if (!answer.isDone()) {
+                if (!response.isDone()) {
                     onError(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "broker " + broker + " did not answer"));
                 }
             }
         });
-        return answer;
+        return response;
     }
 
     /** Calls with this broker's own permissions, independently of any client call that this thread is serving. */
-    default <Q, R> CompletableFuture<R> askAsBroker(
-            Destination destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+    default <Q, R> CompletableFuture<R> callAsBroker(
+            LeaderLookupResult destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         Context served = Context.ROOT.attach();
         try {
             return switch (destination) {
-                case Destination.Missing(Failure failure) ->
+                case LeaderLookupResult.Missing(Failure failure) ->
                     CompletableFuture.failedFuture(GrpcErrors.exception(failure));
-                case Destination.Found(BrokerId broker) ->
+                case LeaderLookupResult.Found(BrokerId broker) ->
                     channelTo(broker).isPresent()
-                            ? ask(broker, method, request, timeoutMs)
+                            ? call(broker, method, request, timeoutMs)
                             : CompletableFuture.failedFuture(GrpcErrors.exception(
                                     ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
             };

@@ -22,12 +22,12 @@ final class RelayedCall {
     private final ClientCall<byte[], byte[]> target;
     private final Throttle fromClient = new Throttle();
     private final Throttle fromTarget = new Throttle();
-    private final Optional<RelayWindow> window;
+    private final Optional<RelayedStreamMemory> window;
 
     private RelayedCall(ServerCall<byte[], byte[]> client, ClientCall<byte[], byte[]> target) {
         this.client = client;
         this.target = target;
-        this.window = CallBudgets.windowOf(client);
+        this.window = GrpcCallMemoryLimiter.windowOf(client);
     }
 
     /**
@@ -41,7 +41,7 @@ final class RelayedCall {
         ClientCall<byte[], byte[]> target = channel.newCall(method, options);
         RelayedCall relayed = new RelayedCall(client, target);
         client.sendHeaders(new Metadata());
-        target.start(relayed.new TargetListener(), Callers.onBehalf());
+        target.start(relayed.new TargetListener(), GrpcCallerContext.onBehalf());
         target.request(1);
         client.request(1);
         return relayed.new ClientListener();
@@ -91,7 +91,7 @@ final class RelayedCall {
         @Override
         public void onReady() {
             if (fromTarget.ready()) {
-                window.ifPresent(RelayWindow::release);
+                window.ifPresent(RelayedStreamMemory::release);
                 target.request(1);
             }
         }
@@ -125,7 +125,7 @@ final class RelayedCall {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            window.ifPresent(RelayWindow::release);
+            window.ifPresent(RelayedStreamMemory::release);
             if (client.isCancelled()) {
                 return;
             }

@@ -1,6 +1,6 @@
 package io.lograft.broker.transport;
 
-import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.CallerIdentity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -21,13 +21,13 @@ import java.util.Optional;
  * connection's pipeline. Owned by: the connection's network loop.
  */
 final class TcpProxy extends ChannelInboundHandlerAdapter {
-    private final ProxiedAddresses proxiedAddresses;
+    private final ProxiedClientAddresses proxiedAddresses;
     private final InetSocketAddress target;
-    private final Optional<Identity> signedIn;
+    private final Optional<CallerIdentity> saslIdentity;
     private final List<Object> early = new ArrayList<>();
 
-    TcpProxy(ProxiedAddresses proxiedAddresses, InetSocketAddress target, Optional<Identity> signedIn) {
-        this.signedIn = signedIn;
+    TcpProxy(ProxiedClientAddresses proxiedAddresses, InetSocketAddress target, Optional<CallerIdentity> saslIdentity) {
+        this.saslIdentity = saslIdentity;
         this.proxiedAddresses = proxiedAddresses;
         this.target = target;
     }
@@ -49,18 +49,18 @@ final class TcpProxy extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(Channel client, ChannelFuture connected) {
-        Channel carrying = connected.channel();
+        Channel upstream = connected.channel();
         if (!connected.isSuccess() || !client.isActive()) {
             early.forEach(ReferenceCountUtil::release);
             early.clear();
-            carrying.close();
+            upstream.close();
             client.close();
             return;
         }
-        proxiedAddresses.add(client, carrying, signedIn);
-        client.pipeline().replace(this, null, new Pipe(carrying));
+        proxiedAddresses.add(client, upstream, saslIdentity);
+        client.pipeline().replace(this, null, new Pipe(upstream));
         client.config().setAutoRead(true);
-        early.forEach(carrying::writeAndFlush);
+        early.forEach(upstream::writeAndFlush);
     }
 
     @Override

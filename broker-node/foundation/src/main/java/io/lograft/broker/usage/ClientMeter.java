@@ -2,7 +2,9 @@ package io.lograft.broker.usage;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The counters of one client on one connection. Counted on any thread, and sampled by the {@link ClientLedger}. */
+/**
+ * The counters of one client on one connection. Counted on any thread, and sampled by the {@link ClientUsageTracker}.
+ */
 public final class ClientMeter {
     /** A meter that is never reported, for brokers and for requests that are counted elsewhere. */
     public static final ClientMeter UNCOUNTED =
@@ -18,8 +20,8 @@ public final class ClientMeter {
     private final AtomicLong throttledMs = new AtomicLong();
     private volatile boolean isClosed;
 
-    /** Guarded by the {@link ClientLedger}. */
-    private ClientFlow rates = ClientFlow.NONE;
+    /** Guarded by the {@link ClientUsageTracker}. */
+    private ClientTrafficStats rates = ClientTrafficStats.NONE;
 
     ClientMeter(ClientKey key, int port, ClientSoftware software, long sinceMs) {
         this.key = key;
@@ -68,8 +70,9 @@ public final class ClientMeter {
     }
 
     /** Returns the counts since the last call, and updates the rates. */
-    ClientFlow sample(long passedMs) {
-        ClientFlow counted = new ClientFlow(take(requests), take(receivedBytes), take(sentBytes), take(throttledMs));
+    ClientTrafficStats sample(long passedMs) {
+        ClientTrafficStats counted =
+                new ClientTrafficStats(take(requests), take(receivedBytes), take(sentBytes), take(throttledMs));
         rates = rates.after(counted, passedMs);
         return counted;
     }
@@ -78,7 +81,7 @@ public final class ClientMeter {
         return (double) counter.getAndSet(0);
     }
 
-    ClientLedger.Connection describe() {
-        return new ClientLedger.Connection(key, software, port, sinceMs, rates);
+    ClientUsageTracker.Connection describe() {
+        return new ClientUsageTracker.Connection(key, software, port, sinceMs, rates);
     }
 }

@@ -16,7 +16,7 @@ public final class ConnectionMeters {
 
     private record Last(String user, String clientId, ClientMeter meter) {}
 
-    private final ClientLedger ledger;
+    private final ClientUsageTracker tracker;
     private final String protocol;
     private final String host;
     private final int port;
@@ -26,8 +26,8 @@ public final class ConnectionMeters {
     private boolean isClosed;
 
     /** The port is 0 for a call that a broker makes for the client. */
-    public ConnectionMeters(ClientLedger ledger, String protocol, String host, int port) {
-        this.ledger = ledger;
+    public ConnectionMeters(ClientUsageTracker tracker, String protocol, String host, int port) {
+        this.tracker = tracker;
         this.protocol = protocol;
         this.host = host;
         this.port = port;
@@ -38,7 +38,7 @@ public final class ConnectionMeters {
     }
 
     /** Sets the client software for the meters that are created from now on. */
-    public void uses(ClientSoftware named) {
+    public void setSoftware(ClientSoftware named) {
         software = named;
     }
 
@@ -63,13 +63,13 @@ public final class ConnectionMeters {
         if (!meters.containsKey(key) && meters.size() >= METERS_MAX) {
             key = key.withOtherUsers();
         }
-        ClientMeter meter = meters.computeIfAbsent(key, first -> ledger.open(first, port, software));
+        ClientMeter meter = meters.computeIfAbsent(key, first -> tracker.open(first, port, software));
         last = new Last(user, clientId, meter);
         return meter;
     }
 
     /** The connection belongs to another user from now on, so it is no longer listed for the former one. */
-    public synchronized void startOver() {
+    public synchronized void reset() {
         meters.values().forEach(ClientMeter::close);
         meters.clear();
         last = null;
@@ -77,6 +77,6 @@ public final class ConnectionMeters {
 
     public synchronized void close() {
         isClosed = true;
-        startOver();
+        reset();
     }
 }

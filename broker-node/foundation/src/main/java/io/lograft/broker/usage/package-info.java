@@ -1,6 +1,6 @@
 /**
  * Counts what clients ask of a broker, for both protocols: by kind of request ({@link
- * io.lograft.broker.usage.RequestMeters}), and by client ({@link io.lograft.broker.usage.ClientLedger}).
+ * io.lograft.broker.usage.RequestMeters}), and by client ({@link io.lograft.broker.usage.ClientUsageTracker}).
  *
  * <p>A request only increments counters that its connection or call already holds. Once a second, one thread turns the
  * counters into rates, and limits how many clients are remembered. Time enters as an argument.

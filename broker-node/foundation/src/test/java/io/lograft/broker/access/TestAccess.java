@@ -1,7 +1,7 @@
 package io.lograft.broker.access;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -18,26 +18,26 @@ import java.util.stream.Stream;
 /** A gatekeeper whose entries and time a test sets. The user admin is the super user. */
 public final class TestAccess implements Clock {
     public final List<String> audited = new ArrayList<>();
-    public final Gatekeeper gatekeeper;
+    public final BrokerAuthorizer authorizer;
 
     private ClusterImage image = ClusterImage.empty();
     private long passedMs;
 
     public TestAccess(SecurityMode mode) {
-        gatekeeper = new Gatekeeper(mode, Set.of("admin"), () -> image, audited::add, this);
+        authorizer = new BrokerAuthorizer(mode, Set.of("admin"), () -> image, audited::add, this);
     }
 
     /** Over other metadata, without threads. */
-    public static Logins logins(SecurityMode mode, Supplier<ClusterImage> image) {
-        return new Logins(
-                new Gatekeeper(mode, Set.of("admin"), image, line -> {}, Clock.SYSTEM),
+    public static CredentialAuthenticator logins(SecurityMode mode, Supplier<ClusterImage> image) {
+        return new CredentialAuthenticator(
+                new BrokerAuthorizer(mode, Set.of("admin"), image, line -> {}, Clock.SYSTEM),
                 Optional.empty(),
                 Runnable::run,
                 Runnable::run);
     }
 
-    public static Identity user(String name) {
-        return new Identity(name, Identity.Proof.CERTIFICATE, "10.0.0.1");
+    public static CallerIdentity user(String name) {
+        return new CallerIdentity(name, CallerIdentity.Proof.CERTIFICATE, "10.0.0.1");
     }
 
     public void put(AccessEntry... entries) {
@@ -61,7 +61,7 @@ public final class TestAccess implements Clock {
     }
 
     public Caller caller(String name, String clientId) {
-        return new Caller(gatekeeper, user(name), clientId, "Test", false);
+        return new Caller(authorizer, user(name), clientId, "Test", false);
     }
 
     public void pass(long ms) {

@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.lograft.broker.transport.RequestGuard;
+import io.lograft.broker.transport.MalformedGrpcRequestGuard;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class FuzzedService {
      * @param settle waits until what the service does on other threads is done
      */
     public FuzzedService(ServerServiceDefinition service, Runnable settle) {
-        this.methods = new ArrayList<>(RequestGuard.around(service).getMethods());
+        this.methods = new ArrayList<>(MalformedGrpcRequestGuard.around(service).getMethods());
         methods.sort(Comparator.comparing(method -> method.getMethodDescriptor().getFullMethodName()));
         this.settle = settle;
     }

@@ -2,9 +2,9 @@ package io.lograft.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.budget.Budgets;
-import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -26,9 +26,9 @@ final class HttpConnectionTest {
     private static final InetSocketAddress HERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
     private final ArrayDeque<Runnable> handlers = new ArrayDeque<>();
-    private final Budgets budgets = Budgets.ofHeap(256 << 20);
-    private final UnreadResponses unread = new UnreadResponses(budgets);
-    private final Routes routes = new Routes();
+    private final BrokerResourcePools budgets = BrokerResourcePools.ofHeap(256 << 20);
+    private final HttpResponseMemoryLimiter unread = new HttpResponseMemoryLimiter(budgets);
+    private final HttpRouter routes = new HttpRouter();
     private EmbeddedChannel channel = newChannel();
 
     private static EmbeddedChannel newChannel() {
@@ -90,8 +90,8 @@ final class HttpConnectionTest {
                 .startsWith("HTTP/1.1 100");
         assertThat(ask("2\r\nab\r\n")).isEmpty();
         assertThat(ask("1\r\nc\r\n0\r\n\r\n")).endsWith("body abc\n");
-        assertThat(ask(post(BodyBudget.SMALL_BYTES_MAX))).startsWith("HTTP/1.1 200");
-        assertThat(ask(post(BodyBudget.SMALL_BYTES_MAX + 1))).startsWith("HTTP/1.1 413");
+        assertThat(ask(post(HttpBodyMemoryBudget.SMALL_BYTES_MAX))).startsWith("HTTP/1.1 200");
+        assertThat(ask(post(HttpBodyMemoryBudget.SMALL_BYTES_MAX + 1))).startsWith("HTTP/1.1 413");
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -117,7 +117,7 @@ final class HttpConnectionTest {
 
     @Test
     void aLargeBodyCountsUntilItsHandlerHasReturned() {
-        Pool pool = Pool.withShare(100_000);
+        TenantFairSharePool pool = TenantFairSharePool.withShare(100_000);
         routes.takingBodiesUpTo(1 << 20, pool);
         reconnect();
 
@@ -131,7 +131,7 @@ final class HttpConnectionTest {
 
     @Test
     void aLongBodyHasTimeWhileItGrowsAndItsMemoryReturnsIfItStops() {
-        Pool pool = Pool.withShare(1 << 20);
+        TenantFairSharePool pool = TenantFairSharePool.withShare(1 << 20);
         routes.takingBodiesUpTo(1 << 20, pool);
         reconnect();
 

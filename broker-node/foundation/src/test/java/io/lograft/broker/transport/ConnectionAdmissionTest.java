@@ -18,12 +18,12 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimits;
-import io.lograft.broker.budget.Limit;
-import io.lograft.broker.budget.LimitCounts;
-import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.ResourceLimitKind;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.JoinGroupRequest;
@@ -54,18 +54,18 @@ import org.junit.jupiter.api.Timeout;
 final class ConnectionAdmissionTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
-    private final Budgets budgets = new Budgets(
-            new Pool(20 << 10),
-            new Pool(1 << 20),
-            new Pool(4 << 20),
-            new Pool(2 << 20),
-            new Pool(1),
-            new Pool(1),
-            new Pool(1),
-            new Pool(1),
-            new Pool(2 << 20),
+    private final BrokerResourcePools budgets = new BrokerResourcePools(
+            new TenantFairSharePool(20 << 10),
+            new TenantFairSharePool(1 << 20),
+            new TenantFairSharePool(4 << 20),
+            new TenantFairSharePool(2 << 20),
+            new TenantFairSharePool(1),
+            new TenantFairSharePool(1),
+            new TenantFairSharePool(1),
+            new TenantFairSharePool(1),
+            new TenantFairSharePool(2 << 20),
             2 << 20,
-            new LimitCounts());
+            new LimitRejectionCounter());
     private final BlockingQueue<ServerCallStreamObserver<?>> begun = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     private final BlockingQueue<ClientCall.Listener<byte[]>> relayed = new LinkedBlockingQueue<>();
@@ -76,14 +76,15 @@ final class ConnectionAdmissionTest {
     private void start(Duration lookInterval) throws IOException {
         ConnectionAdmission admission = new ConnectionAdmission(
                 ConnectionConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 1, 1), budgets, Optional.empty());
-        CallBudgets calls = new CallBudgets(admission);
+        GrpcCallMemoryLimiter calls = new GrpcCallMemoryLimiter(admission);
         grpc = LoopbackGrpc.start(
                 new GrpcTransport(1, admission, lookInterval),
                 server -> server.addTransportFilter(calls)
                         .intercept(new Claims())
                         .intercept(calls)
                         .addService(new Unhurried())
-                        .fallbackHandlerRegistry(new RelayRegistry(broker -> Optional.of(new SilentBroker()))));
+                        .fallbackHandlerRegistry(
+                                new GrpcRelayHandlerRegistry(broker -> Optional.of(new SilentBroker()))));
         channel = grpc.channel();
     }
 
@@ -100,7 +101,7 @@ final class ConnectionAdmissionTest {
             publish(new Client<>());
             begun.take();
             silent.getInputStream().readAllBytes();
-            assertThat(budgets.refusals().of(Limit.NEW_CONNECTIONS)).isEqualTo(1);
+            assertThat(budgets.refusals().of(ResourceLimitKind.NEW_CONNECTIONS)).isEqualTo(1);
         }
     }
 
@@ -234,11 +235,11 @@ final class ConnectionAdmissionTest {
         publish(new Client<>()).onNext(record(900 << 10));
 
         client.failure.join();
-        assertThat(budgets.refusals().of(Limit.UNVERIFIED_BROKERS)).isEqualTo(1);
+        assertThat(budgets.refusals().of(ResourceLimitKind.UNVERIFIED_BROKERS)).isEqualTo(1);
     }
 
     private <Q, R> ClientCall<Q, R> relayedCall(MethodDescriptor<Q, R> method) {
-        String name = RelayRegistry.PREFIX + "2." + method.getFullMethodName();
+        String name = GrpcRelayHandlerRegistry.PREFIX + "2." + method.getFullMethodName();
         return channel.newCall(method.toBuilder().setFullMethodName(name).build(), CallOptions.DEFAULT);
     }
 
@@ -264,7 +265,7 @@ final class ConnectionAdmissionTest {
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
             if (claimsBroker) {
-                CallBudgets.permitOf(call).orElseThrow().signInUnverified();
+                GrpcCallMemoryLimiter.permitOf(call).orElseThrow().admitUnverified();
             }
             return next.startCall(call, headers);
         }

@@ -1,7 +1,7 @@
 package io.lograft.broker.console;
 
 import io.lograft.broker.report.MirrorJson;
-import io.lograft.broker.report.StorageJson;
+import io.lograft.broker.report.RemoteStorageJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,130 +19,161 @@ final class ConsoleApi {
     final Map<String, Route<?>> changes = new LinkedHashMap<>();
 
     /** A handler with its response type, from which the pages' {@code answers.d.ts} is generated. */
-    record Route<A extends Record>(Class<A> answer, Function<Visit, A> work) {}
+    record Route<A extends Record>(Class<A> responseType, Function<ConsoleRequest, A> work) {}
 
     /** The empty response to a successful change. */
     record Done() {}
 
     ConsoleApi() {
-        view("cluster", ClusterPages.ClusterPage.class, visit -> new ClusterPages(visit).cluster());
-        view("balance", ClusterPages.BalancePage.class, visit -> new ClusterPages(visit).balance());
-        view("health", ClusterPages.Health.class, visit -> new ClusterPages(visit).health());
-        view("broker", BrokerPages.BrokerPage.class, visit -> new BrokerPages(visit).broker());
-        view("events", ClusterPages.EventList.class, visit -> new ClusterPages(visit).events());
-        view("history", HistoryPages.Charts.class, visit -> new HistoryPages(visit).history());
-        change("drain-broker", ClusterActions.Drained.class, visit -> new ClusterActions(visit).drain());
-        change("undrain-broker", visit -> new ClusterActions(visit).undrain());
-        change("forget-broker", visit -> new ClusterActions(visit).forget());
-        change("begin-maintenance", visit -> new ClusterActions(visit).beginMaintenance());
-        change("end-maintenance", visit -> new ClusterActions(visit).endMaintenance());
-        change("replace-broker", visit -> new ClusterActions(visit).replace());
-        change("cancel-retirement", visit -> new ClusterActions(visit).cancelRetirement());
-        change("add-voter", visit -> new ClusterActions(visit).addVoter());
-        change("remove-voter", visit -> new ClusterActions(visit).removeVoter());
-        change("make-controller", visit -> new ClusterActions(visit).makeController());
-        change("cancel-move", visit -> new ClusterActions(visit).cancelMove());
+        view("cluster", ConsoleClusterPages.ClusterPage.class, request -> new ConsoleClusterPages(request).cluster());
+        view("balance", ConsoleClusterPages.BalancePage.class, request -> new ConsoleClusterPages(request).balance());
+        view("health", ConsoleClusterPages.Health.class, request -> new ConsoleClusterPages(request).health());
+        view("broker", ConsoleBrokerPages.BrokerPage.class, request -> new ConsoleBrokerPages(request).broker());
+        view("events", ConsoleClusterPages.EventList.class, request -> new ConsoleClusterPages(request).events());
+        view("history", ConsoleChartPages.Charts.class, request -> new ConsoleChartPages(request).history());
+        change(
+                "drain-broker",
+                ConsoleClusterActions.Drained.class,
+                request -> new ConsoleClusterActions(request).drain());
+        change("undrain-broker", request -> new ConsoleClusterActions(request).undrain());
+        change("forget-broker", request -> new ConsoleClusterActions(request).forget());
+        change("begin-maintenance", request -> new ConsoleClusterActions(request).beginMaintenance());
+        change("end-maintenance", request -> new ConsoleClusterActions(request).endMaintenance());
+        change("replace-broker", request -> new ConsoleClusterActions(request).replace());
+        change("cancel-retirement", request -> new ConsoleClusterActions(request).cancelRetirement());
+        change("add-voter", request -> new ConsoleClusterActions(request).addVoter());
+        change("remove-voter", request -> new ConsoleClusterActions(request).removeVoter());
+        change("make-controller", request -> new ConsoleClusterActions(request).makeController());
+        change("cancel-move", request -> new ConsoleClusterActions(request).cancelMove());
 
-        view("topics", TopicPages.TopicList.class, visit -> new TopicPages(visit).topics());
-        view("topic", TopicPages.TopicPage.class, visit -> new TopicPages(visit).topic());
-        view("consumers", HistoryPages.ReaderList.class, visit -> new HistoryPages(visit).consumers());
-        view("moves", TopicPages.MoveList.class, visit -> new TopicPages(visit).moves());
-        change("create-topic", visit -> new TopicActions(visit).create());
-        change("configure-topic", visit -> new TopicActions(visit).configure());
-        change("grow-topic", visit -> new TopicActions(visit).grow());
-        change("delete-topic", visit -> new TopicActions(visit).delete());
-        change("restore-topic", TopicActions.Restored.class, visit -> new TopicActions(visit).restore());
-        change("purge-topic", visit -> new TopicActions(visit).purge());
-        change("produce", TopicActions.Produced.class, visit -> new TopicActions(visit).produce());
+        view("topics", ConsoleTopicPages.TopicList.class, request -> new ConsoleTopicPages(request).topics());
+        view("topic", ConsoleTopicPages.TopicPage.class, request -> new ConsoleTopicPages(request).topic());
+        view("consumers", ConsoleChartPages.ReaderList.class, request -> new ConsoleChartPages(request).consumers());
+        view("moves", ConsoleTopicPages.MoveList.class, request -> new ConsoleTopicPages(request).moves());
+        change("create-topic", request -> new ConsoleTopicActions(request).create());
+        change("configure-topic", request -> new ConsoleTopicActions(request).configure());
+        change("grow-topic", request -> new ConsoleTopicActions(request).grow());
+        change("delete-topic", request -> new ConsoleTopicActions(request).delete());
+        change(
+                "restore-topic",
+                ConsoleTopicActions.Restored.class,
+                request -> new ConsoleTopicActions(request).restore());
+        change("purge-topic", request -> new ConsoleTopicActions(request).purge());
+        change("produce", ConsoleTopicActions.Produced.class, request -> new ConsoleTopicActions(request).produce());
 
-        GroupSamples samples = new GroupSamples();
-        view("groups", GroupPages.GroupList.class, visit -> new GroupPages(visit).list());
-        view("group", GroupPages.GroupPage.class, visit -> new GroupPages(visit).group(samples));
-        view("reset-plan", GroupActions.ResetPlan.class, visit -> new GroupActions(visit).resetPlan());
-        change("reset", GroupActions.FormerOffsets.class, visit -> new GroupActions(visit).reset());
-        change("delete-offsets", visit -> new GroupActions(visit).deleteOffsets());
-        change("delete-group", visit -> new GroupActions(visit).delete());
+        GroupLagSampleCache samples = new GroupLagSampleCache();
+        view("groups", ConsoleGroupPages.GroupList.class, request -> new ConsoleGroupPages(request).list());
+        view("group", ConsoleGroupPages.GroupPage.class, request -> new ConsoleGroupPages(request).group(samples));
+        view(
+                "reset-plan",
+                ConsoleGroupActions.ResetPlan.class,
+                request -> new ConsoleGroupActions(request).resetPlan());
+        change("reset", ConsoleGroupActions.FormerOffsets.class, request -> new ConsoleGroupActions(request).reset());
+        change("delete-offsets", request -> new ConsoleGroupActions(request).deleteOffsets());
+        change("delete-group", request -> new ConsoleGroupActions(request).delete());
 
-        view("queues", QueuePages.QueueList.class, visit -> new QueuePages(visit).list());
-        view("queue", QueuePages.QueuePage.class, visit -> new QueuePages(visit).queue());
-        view("topic-queues", QueuePages.QueuesOfTopic.class, visit -> new QueuePages(visit).ofTopic());
-        view("queue-reset-plan", QueueActions.QueueResetPlan.class, visit -> new QueueActions(visit).resetPlan());
-        change("create-queue", visit -> new QueueActions(visit).create());
-        change("configure-queue", visit -> new QueueActions(visit).configure());
-        change("retry-queue", QueueActions.Retried.class, visit -> new QueueActions(visit).retry());
-        change("redrive-queue", QueueActions.Redriven.class, visit -> new QueueActions(visit).redrive());
-        change("redrive-letters", QueueActions.Redriven.class, visit -> new QueueActions(visit).redriveChosen());
-        change("reset-queue", visit -> new QueueActions(visit).reset());
-        change("delete-queue", visit -> new QueueActions(visit).delete());
+        view("queues", ConsoleQueuePages.QueueList.class, request -> new ConsoleQueuePages(request).list());
+        view("queue", ConsoleQueuePages.QueuePage.class, request -> new ConsoleQueuePages(request).queue());
+        view(
+                "topic-queues",
+                ConsoleQueuePages.QueuesOfTopic.class,
+                request -> new ConsoleQueuePages(request).ofTopic());
+        view(
+                "queue-reset-plan",
+                ConsoleQueueActions.QueueResetPlan.class,
+                request -> new ConsoleQueueActions(request).resetPlan());
+        change("create-queue", request -> new ConsoleQueueActions(request).create());
+        change("configure-queue", request -> new ConsoleQueueActions(request).configure());
+        change("retry-queue", ConsoleQueueActions.Retried.class, request -> new ConsoleQueueActions(request).retry());
+        change(
+                "redrive-queue",
+                ConsoleQueueActions.Redriven.class,
+                request -> new ConsoleQueueActions(request).redrive());
+        change(
+                "redrive-letters",
+                ConsoleQueueActions.Redriven.class,
+                request -> new ConsoleQueueActions(request).redriveChosen());
+        change("reset-queue", request -> new ConsoleQueueActions(request).reset());
+        change("delete-queue", request -> new ConsoleQueueActions(request).delete());
 
         view(
                 "transactions",
-                TransactionPages.TransactionList.class,
-                visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
+                ConsoleTransactionPages.TransactionList.class,
+                request -> new ConsoleTransactionPages(request.admin().transactions(), request.query()).list());
 
         view(
                 "subjects",
-                SchemaPages.SubjectList.class,
-                visit -> new SchemaPages(visit.admin().schemas(), visit.query()).list());
+                ConsoleSchemaPages.SubjectList.class,
+                request -> new ConsoleSchemaPages(request.admin().schemas(), request.query()).list());
         view(
                 "subject",
-                SchemaPages.SubjectPage.class,
-                visit -> new SchemaPages(visit.admin().schemas(), visit.query()).subject());
+                ConsoleSchemaPages.SubjectPage.class,
+                request -> new ConsoleSchemaPages(request.admin().schemas(), request.query()).subject());
 
-        view("mirrors", MirrorPages.MirrorList.class, visit -> new MirrorPages(visit).list());
-        view("mirror", MirrorPages.MirrorPage.class, visit -> new MirrorPages(visit).mirror());
-        change("pause-mirror", visit -> new MirrorActions(visit).pause());
+        view("mirrors", ConsoleMirrorPages.MirrorList.class, request -> new ConsoleMirrorPages(request).list());
+        view("mirror", ConsoleMirrorPages.MirrorPage.class, request -> new ConsoleMirrorPages(request).mirror());
+        change("pause-mirror", request -> new ConsoleMirrorActions(request).pause());
         change(
                 "throttle-mirror",
-                visit -> new MirrorActions(visit).throttle(visit.query().number("throttle")));
-        change("resume-mirror", visit -> new MirrorActions(visit).resume());
-        change("promote-mirror", MirrorJson.MirrorEnding.class, visit -> new MirrorActions(visit).promote());
-        change("fail-over-mirror", MirrorJson.MirrorEnding.class, visit -> new MirrorActions(visit).failOver());
-        change("delete-mirror", visit -> new MirrorActions(visit).delete());
+                request -> new ConsoleMirrorActions(request)
+                        .throttle(request.query().number("throttle")));
+        change("resume-mirror", request -> new ConsoleMirrorActions(request).resume());
+        change("promote-mirror", MirrorJson.MirrorEnding.class, request -> new ConsoleMirrorActions(request).promote());
+        change(
+                "fail-over-mirror",
+                MirrorJson.MirrorEnding.class,
+                request -> new ConsoleMirrorActions(request).failOver());
+        change("delete-mirror", request -> new ConsoleMirrorActions(request).delete());
 
-        view("storage", StoragePages.StoragePage.class, visit -> new StoragePages(visit).status());
-        change("check-storage", StorageJson.CheckedStores.class, visit -> new StoragePages(visit).check());
+        view(
+                "storage",
+                ConsoleRemoteStoragePages.StoragePage.class,
+                request -> new ConsoleRemoteStoragePages(request).status());
+        change(
+                "check-storage",
+                RemoteStorageJson.CheckedStores.class,
+                request -> new ConsoleRemoteStoragePages(request).check());
 
-        view("clients", ClientPages.ClientList.class, visit -> new ClientPages(visit).clients());
-        view("users", AccessPages.UserList.class, visit -> new AccessPages(visit).users());
-        view("acls", AccessPages.AclList.class, visit -> new AccessPages(visit).acls());
-        view("quotas", AccessPages.QuotaList.class, visit -> new AccessPages(visit).quotas());
-        change("create-user", visit -> new AccessActions(visit).createUser());
-        change("set-password", visit -> new AccessActions(visit).setPassword());
-        change("set-roles", visit -> new AccessActions(visit).setRoles());
-        change("block-user", visit -> new AccessActions(visit).block());
-        change("unblock-user", visit -> new AccessActions(visit).unblock());
-        change("delete-user", visit -> new AccessActions(visit).deleteUser());
-        change("create-acl", visit -> new AccessActions(visit).createAcl());
-        change("set-quota", visit -> new AccessActions(visit).setQuota());
-        change("delete-acl", visit -> new AccessActions(visit).deleteAcl());
-        change("delete-quota", visit -> new AccessActions(visit).deleteQuota());
+        view("clients", ConsoleClientPages.ClientList.class, request -> new ConsoleClientPages(request).clients());
+        view("users", ConsoleSecurityPages.UserList.class, request -> new ConsoleSecurityPages(request).users());
+        view("acls", ConsoleSecurityPages.AclList.class, request -> new ConsoleSecurityPages(request).acls());
+        view("quotas", ConsoleSecurityPages.QuotaList.class, request -> new ConsoleSecurityPages(request).quotas());
+        change("create-user", request -> new ConsoleSecurityActions(request).createUser());
+        change("set-password", request -> new ConsoleSecurityActions(request).setPassword());
+        change("set-roles", request -> new ConsoleSecurityActions(request).setRoles());
+        change("block-user", request -> new ConsoleSecurityActions(request).block());
+        change("unblock-user", request -> new ConsoleSecurityActions(request).unblock());
+        change("delete-user", request -> new ConsoleSecurityActions(request).deleteUser());
+        change("create-acl", request -> new ConsoleSecurityActions(request).createAcl());
+        change("set-quota", request -> new ConsoleSecurityActions(request).setQuota());
+        change("delete-acl", request -> new ConsoleSecurityActions(request).deleteAcl());
+        change("delete-quota", request -> new ConsoleSecurityActions(request).deleteQuota());
     }
 
-    private <A extends Record> void view(String path, Class<A> answer, Function<Visit, A> work) {
-        views.put(path, new Route<>(answer, work));
+    private <A extends Record> void view(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
+        views.put(path, new Route<>(responseType, work));
     }
 
-    private <A extends Record> void change(String path, Class<A> answer, Function<Visit, A> work) {
-        changes.put(path, new Route<>(answer, work));
+    private <A extends Record> void change(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
+        changes.put(path, new Route<>(responseType, work));
     }
 
-    private void change(String path, Consumer<Visit> work) {
-        change(path, Done.class, visit -> {
-            work.accept(visit);
+    private void change(String path, Consumer<ConsoleRequest> work) {
+        change(path, Done.class, request -> {
+            work.accept(request);
             return new Done();
         });
     }
 
     /** Returns the response type of each path, including those that {@link ConsoleHandler} serves itself. */
-    Map<String, Class<?>> answers() {
-        Map<String, Class<?>> answers = new TreeMap<>();
-        answers.put("records", RecordScan.ScanStep.class);
-        answers.put("access", ConsoleHandler.Visitor.class);
-        answers.put("sign-in", Done.class);
-        answers.put("sign-out", Done.class);
-        views.forEach((path, route) -> answers.put(path, route.answer()));
-        changes.forEach((path, route) -> answers.put(path, route.answer()));
-        return answers;
+    Map<String, Class<?>> responseTypes() {
+        Map<String, Class<?>> responseTypes = new TreeMap<>();
+        responseTypes.put("records", ConsoleRecordSearch.ScanStep.class);
+        responseTypes.put("access", ConsoleHandler.CurrentUser.class);
+        responseTypes.put("sign-in", Done.class);
+        responseTypes.put("sign-out", Done.class);
+        views.forEach((path, route) -> responseTypes.put(path, route.responseType()));
+        changes.forEach((path, route) -> responseTypes.put(path, route.responseType()));
+        return responseTypes;
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.access.Audit;
+import io.lograft.broker.access.AuditLogger;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.report.Json;
@@ -24,26 +24,26 @@ final class ConsoleAudit {
      * Runs a change and audits it. A rejected change is not recorded, because nothing has changed, and the broker that
      * denies a permission audits that itself.
      */
-    static Record recording(Visit visit, Supplier<Record> change) {
+    static Record recording(ConsoleRequest request, Supplier<Record> change) {
         try {
-            Record answer = change.get();
-            write(visit, "done");
-            return answer;
+            Record response = change.get();
+            write(request, "done");
+            return response;
         } catch (LograftException failed) {
             if (failed.code().isRetriable()) {
                 // After a time-out the change may have been made all the same.
-                write(visit, failed.code().name());
+                write(request, failed.code().name());
             }
             throw failed;
         }
     }
 
-    private static void write(Visit visit, String outcome) {
-        Caller caller = visit.caller();
-        Map<String, String> asked = new TreeMap<>(visit.query().values());
-        asked.replaceAll((name, value) -> HIDDEN.contains(name) ? "(hidden)" : value);
-        String details = Json.write(asked);
-        if (caller.gatekeeper().mode() == SecurityMode.OPEN) {
+    private static void write(ConsoleRequest request, String outcome) {
+        Caller caller = request.caller();
+        Map<String, String> parameters = new TreeMap<>(request.query().values());
+        parameters.replaceAll((name, value) -> HIDDEN.contains(name) ? "(hidden)" : value);
+        String details = Json.write(parameters);
+        if (caller.authorizer().mode() == SecurityMode.OPEN) {
             // An open cluster has no audit log.
             LOG.info(
                     "console: {} from {} {}: {}",
@@ -52,10 +52,10 @@ final class ConsoleAudit {
                     details,
                     outcome);
         } else {
-            caller.gatekeeper()
+            caller.authorizer()
                     .audit()
                     .write(
-                            Audit.Event.CHANGE,
+                            AuditLogger.Event.CHANGE,
                             caller.identity(),
                             "request",
                             caller.request(),

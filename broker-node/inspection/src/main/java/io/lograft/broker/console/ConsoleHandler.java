@@ -1,18 +1,18 @@
 package io.lograft.broker.console;
 
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.gateway.OwnClients;
-import io.lograft.broker.gateway.ReadBudget;
-import io.lograft.broker.http.Routes;
-import io.lograft.broker.http.UnreadResponses;
-import io.lograft.broker.http.Visitors;
+import io.lograft.broker.gateway.EmbeddedClientFactory;
+import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
+import io.lograft.broker.http.HttpAuthenticator;
+import io.lograft.broker.http.HttpResponseMemoryLimiter;
+import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import java.io.IOException;
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 
 /** Serves the console's files and its JSON below {@code /api/}. Blocks; safe for use by several threads. */
 public final class ConsoleHandler implements AutoCloseable {
-    private static final Duration TURN_WAIT_MAX = Duration.ofSeconds(10);
+    private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(10);
 
     private static final Pattern FILE = Pattern.compile("/[a-z-]+\\.(html|js|css|svg)");
     private static final Map<String, String> TYPES =
@@ -39,35 +39,35 @@ public final class ConsoleHandler implements AutoCloseable {
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
     /** The browser's authenticated user, which is empty if anonymous, and whether it may make changes. */
-    record Visitor(boolean mayChange, String user) {}
+    record CurrentUser(boolean mayChange, String user) {}
 
-    private final ConsoleAccess access;
-    private final Visitors visitors;
-    private final UserClients clients;
-    private final ReadBudget reading;
-    private final UnreadResponses unread;
-    private final Function<Lograft, RecordDecoder> decoders;
-    private final ConsoleTurns requests = ConsoleTurns.fourAtATime(TURN_WAIT_MAX);
-    private final ConsoleTurns searches = ConsoleTurns.oneAtATime(TURN_WAIT_MAX);
+    private final ConsoleAccessPolicy access;
+    private final HttpAuthenticator authenticator;
+    private final ConsoleUserClientCache clients;
+    private final EmbeddedConsumerMemoryBudget reading;
+    private final HttpResponseMemoryLimiter unread;
+    private final Function<Lograft, SchemaRecordDecoder> decoders;
+    private final ConsoleConcurrencyLimiter requests = ConsoleConcurrencyLimiter.fourAtATime(SLOT_WAIT_MAX);
+    private final ConsoleConcurrencyLimiter searches = ConsoleConcurrencyLimiter.oneAtATime(SLOT_WAIT_MAX);
 
     /** Connects to its broker's gRPC address at the first request. */
     public ConsoleHandler(
-            ConsoleAccess access,
-            Visitors visitors,
-            OwnClients own,
-            ReadBudget reading,
-            UnreadResponses unread,
-            Function<Lograft, RecordDecoder> decoders) {
+            ConsoleAccessPolicy access,
+            HttpAuthenticator authenticator,
+            EmbeddedClientFactory own,
+            EmbeddedConsumerMemoryBudget reading,
+            HttpResponseMemoryLimiter unread,
+            Function<Lograft, SchemaRecordDecoder> decoders) {
         this.decoders = decoders;
         this.access = access;
-        this.visitors = visitors;
-        this.clients = new UserClients(own);
+        this.authenticator = authenticator;
+        this.clients = new ConsoleUserClientCache(own);
         this.reading = reading;
         this.unread = unread;
     }
 
     /** Adds the console's routes, and takes all paths that have no route. */
-    public void addTo(Routes routes) {
+    public void addTo(HttpRouter routes) {
         if (!access.isEnabled()) {
             routes.otherwise(request -> WebResponse.line(404, "the console is off: console.enable=false"));
             return;
@@ -79,19 +79,19 @@ public final class ConsoleHandler implements AutoCloseable {
                 "/api/" + path,
                 page(
                         requests,
-                        visit -> ConsoleAudit.recording(
-                                visit, () -> change.work().apply(visit)))));
+                        request -> ConsoleAudit.recording(
+                                request, () -> change.work().apply(request)))));
         routes.get("/api/records", page(searches, this::search))
                 .get("/api/access", guarded(this::describeAccess))
                 .add("POST", "/api/sign-in", guarded(this::signIn))
                 .add("POST", "/api/sign-out", guarded(this::signOut))
                 .otherwise(request -> request.isRead()
                         ? guarded(ConsoleHandler::file).serve(request)
-                        : Routes.wrongMethod(Routes.READS));
+                        : HttpRouter.wrongMethod(HttpRouter.READS));
     }
 
     /** Checks where a request comes from, turns refusals into statuses, and adds the headers that protect the browser. */
-    private Routes.Handler guarded(Routes.Handler handler) {
+    private HttpRouter.Handler guarded(HttpRouter.Handler handler) {
         return request -> refusal(request)
                 .orElseGet(() -> orRefusal(handler, request))
                 .with("Content-Security-Policy", POLICY)
@@ -101,28 +101,28 @@ public final class ConsoleHandler implements AutoCloseable {
     }
 
     private Optional<WebResponse> refusal(WebRequest request) {
-        if (visitors.isEnforcing() && !request.link().isEncrypted()) {
+        if (authenticator.isEnforcing() && !request.link().isEncrypted()) {
             return Optional.of(
-                    WebResponse.line(403, "the console needs TLS: https://" + ConsoleAccess.host(request) + "/"));
+                    WebResponse.line(403, "the console needs TLS: https://" + ConsoleAccessPolicy.host(request) + "/"));
         }
         if (!access.mayRead(request)) {
             return Optional.of(WebResponse.line(
                     403,
-                    "the console does not answer to the name '" + ConsoleAccess.name(request)
+                    "the console does not answer to the name '" + ConsoleAccessPolicy.name(request)
                             + "'; use localhost or the broker's IP address, or add the name to console.allowed.hosts"));
         }
-        if (request.path().startsWith("/api/") && ConsoleAccess.isFromOtherPage(request)) {
+        if (request.path().startsWith("/api/") && ConsoleAccessPolicy.isFromOtherPage(request)) {
             return Optional.of(WebResponse.line(403, "the console does not answer the pages of other sites"));
         }
         return request.isRead() || access.isFromConsole(request)
                 ? Optional.empty()
-                : Optional.of(WebResponse.line(403, ConsoleAccess.WHO_CHANGES));
+                : Optional.of(WebResponse.line(403, ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE));
     }
 
-    private static WebResponse orRefusal(Routes.Handler handler, WebRequest request) {
+    private static WebResponse orRefusal(HttpRouter.Handler handler, WebRequest request) {
         try {
             return handler.serve(request);
-        } catch (RefusedException refused) {
+        } catch (RequestFailedException refused) {
             return WebResponse.refusal(refused);
         } catch (LograftException failed) {
             return WebResponse.refusal(failed.code(), failed.getMessage());
@@ -134,16 +134,17 @@ public final class ConsoleHandler implements AutoCloseable {
     /**
      * Creates a route that calls the cluster and responds with JSON. Any method but GET and HEAD counts as a change.
      */
-    private Routes.Handler page(ConsoleTurns turns, Function<Visit, ? extends Record> document) {
+    private HttpRouter.Handler page(
+            ConsoleConcurrencyLimiter turns, Function<ConsoleRequest, ? extends Record> document) {
         return guarded(request -> {
-            Caller caller = visitors.caller(request);
+            Caller caller = authenticator.caller(request);
             boolean mayChange = mayChange(caller.identity(), request);
             if (!request.isRead() && !mayChange) {
-                return WebResponse.line(403, ConsoleAccess.WHO_CHANGES);
+                return WebResponse.line(403, ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE);
             }
             Tenant user = Tenant.of(caller.identity());
-            Supplier<WebResponse> work = () -> json(document.apply(new Visit(
-                    Query.parse(request.query() + "&" + request.body()),
+            Supplier<WebResponse> work = () -> json(document.apply(new ConsoleRequest(
+                    ConsoleQueryParameters.parse(request.query() + "&" + request.body()),
                     caller,
                     clients.of(caller.identity()),
                     mayChange)));
@@ -154,28 +155,30 @@ public final class ConsoleHandler implements AutoCloseable {
         });
     }
 
-    private boolean mayChange(Identity who, WebRequest request) {
+    private boolean mayChange(CallerIdentity who, WebRequest request) {
         return !who.isAnonymous() || access.mayChange(request);
     }
 
-    private RecordScan.ScanStep search(Visit visit) {
-        try (ReadBudget.Reading memory = reading.open(Tenant.of(visit.caller().identity()))) {
-            return new RecordScan(visit, memory, decoders.apply(visit.cluster())).run();
+    private ConsoleRecordSearch.ScanStep search(ConsoleRequest request) {
+        try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory =
+                reading.open(Tenant.of(request.caller().identity()))) {
+            return new ConsoleRecordSearch(request, memory, decoders.apply(request.cluster())).run();
         }
     }
 
     private WebResponse describeAccess(WebRequest request) {
-        Identity who = visitors.caller(request).identity();
-        return json(new Visitor(mayChange(who, request), who.isAnonymous() ? "" : who.name()));
+        CallerIdentity who = authenticator.caller(request).identity();
+        return json(new CurrentUser(mayChange(who, request), who.isAnonymous() ? "" : who.name()));
     }
 
     private WebResponse signIn(WebRequest request) {
-        String cookie = visitors.beginSession(request, visitors.caller(request).identity());
+        String cookie = authenticator.beginSession(
+                request, authenticator.caller(request).identity());
         return json(new ConsoleApi.Done()).with("Set-Cookie", cookie);
     }
 
     private WebResponse signOut(WebRequest request) {
-        return json(new ConsoleApi.Done()).with("Set-Cookie", visitors.endSession(request));
+        return json(new ConsoleApi.Done()).with("Set-Cookie", authenticator.endSession(request));
     }
 
     private static WebResponse json(Record document) {

@@ -1,6 +1,6 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.dump.format.Document;
+import io.lograft.broker.dump.format.LogDumpEntry;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -12,15 +12,15 @@ final class IndexDump {
 
     private IndexDump() {}
 
-    static void dump(DumpOutput out, String path, long base) throws IOException {
-        boolean isTimes = path.endsWith(FileNames.TIME_INDEX);
-        int entryBytes = isTimes ? IndexCursor.TIME_ENTRY_BYTES : IndexCursor.OFFSET_ENTRY_BYTES;
-        Optional<IndexCursor> opened = IndexCursor.open(path, entryBytes);
+    static void dump(LogDumpOutput out, String path, long base) throws IOException {
+        boolean isTimes = path.endsWith(LogFileNames.TIME_INDEX);
+        int entryBytes = isTimes ? IndexEntryCursor.TIME_ENTRY_BYTES : IndexEntryCursor.OFFSET_ENTRY_BYTES;
+        Optional<IndexEntryCursor> opened = IndexEntryCursor.open(path, entryBytes);
         if (opened.isEmpty()) {
             out.notice(path, -1, base, "the index is missing");
             return;
         }
-        try (IndexCursor entries = opened.get()) {
+        try (IndexEntryCursor entries = opened.get()) {
             out.file(path, isTimes ? "time-index" : "offset-index", entries.sizeBytes());
             if (entries.surplusBytes() != 0) {
                 out.problem(
@@ -38,12 +38,12 @@ final class IndexDump {
         }
     }
 
-    private static Document offsetEntry(IndexCursor entry, long offset) {
+    private static LogDumpEntry offsetEntry(IndexEntryCursor entry, long offset) {
         long position = Integer.toUnsignedLong(entry.value());
-        return new Document("offset-index-entry", new OffsetEntry(entry.index(), offset, position));
+        return new LogDumpEntry("offset-index-entry", new OffsetEntry(entry.index(), offset, position));
     }
 
-    private static Document timeEntry(IndexCursor entry, long offset) {
-        return new Document("time-index-entry", new TimeEntry(entry.index(), entry.key(), offset));
+    private static LogDumpEntry timeEntry(IndexEntryCursor entry, long offset) {
+        return new LogDumpEntry("time-index-entry", new TimeEntry(entry.index(), entry.key(), offset));
     }
 }

@@ -1,12 +1,12 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.dump.format.Document;
+import io.lograft.broker.dump.format.LogDumpEntry;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
 import io.lograft.broker.log.journal.JournalContents;
 import io.lograft.broker.log.journal.JournalEntry;
 import io.lograft.broker.log.journal.JournalId;
-import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -36,31 +36,31 @@ final class JournalDump {
     /**
      * What a journal means for the partitions that rely on it.
      *
-     * @param spans the offsets of each mark's entries
+     * @param ranges the offsets of each mark's entries
      */
-    private record Summary(Map<Long, Span> spans, Optional<String> damage) {}
+    private record Summary(Map<Long, Range> ranges, Optional<String> damage) {}
 
     /** The offsets that a partition's segments may lack after a power cut, because a journal has them. */
-    record Span(long fromOffset, long nextOffset) {
-        static final Span NONE = new Span(Long.MAX_VALUE, -1);
+    record Range(long fromOffset, long nextOffset) {
+        static final Range NONE = new Range(Long.MAX_VALUE, -1);
 
-        Span with(Span other) {
-            return new Span(Math.min(fromOffset, other.fromOffset), Math.max(nextOffset, other.nextOffset));
+        Range with(Range other) {
+            return new Range(Math.min(fromOffset, other.fromOffset), Math.max(nextOffset, other.nextOffset));
         }
     }
 
-    private final DumpOutput out;
+    private final LogDumpOutput out;
     /** The cached summaries, by journal path. */
     private final Map<String, Summary> summaries = new HashMap<>();
 
-    JournalDump(DumpOutput out) {
+    JournalDump(LogDumpOutput out) {
         this.out = out;
     }
 
     /** Dumps a journal or a mark. Returns false if the file's name is that of neither. */
     boolean dump(String path) throws IOException {
-        Optional<JournalId> journal = JournalId.ofFile(FileNames.of(path));
-        Optional<JournalMark> mark = JournalMark.parse(FileNames.of(path));
+        Optional<JournalId> journal = JournalId.ofFile(LogFileNames.of(path));
+        Optional<JournaledSegmentMark> mark = JournaledSegmentMark.parse(LogFileNames.of(path));
         if (journal.isPresent()) {
             journal(path, journal.get());
         }
@@ -70,11 +70,11 @@ final class JournalDump {
         return journal.isPresent() || mark.isPresent();
     }
 
-    private void mark(String path, JournalMark mark) throws IOException {
+    private void mark(String path, JournaledSegmentMark mark) throws IOException {
         out.file(path, "journal-mark", 0);
-        out.content(new Document(
+        out.content(new LogDumpEntry(
                 "journal-mark", new MarkFields(mark.journal().toString(), mark.number(), mark.segmentBase())));
-        String partition = FileNames.parent(path);
+        String partition = LogFileNames.parent(path);
         String reliance = "the partition relies on " + mark.journal().fileName();
         if (ReadOnlyFiles.exists(journalOf(partition, mark))) {
             summaryOf(partition, mark)
@@ -85,8 +85,8 @@ final class JournalDump {
         }
     }
 
-    private static String journalOf(String partition, JournalMark mark) {
-        return FileNames.parent(partition) + "/" + mark.journal().fileName();
+    private static String journalOf(String partition, JournaledSegmentMark mark) {
+        return LogFileNames.parent(partition) + "/" + mark.journal().fileName();
     }
 
     private void journal(String path, JournalId id) throws IOException {
@@ -97,7 +97,7 @@ final class JournalDump {
         }
         try (ReadOnlyFile file = opened.get()) {
             out.file(path, "journal", file.sizeBytes());
-            JournalContents contents = settled(id, file);
+            JournalContents contents = readStable(id, file);
             for (JournalContents.Block block : contents.blocks()) {
                 Optional<List<JournalContents.Stored>> entries = contents.entriesOf(block, file::read);
                 if (entries.isPresent()) {
@@ -111,7 +111,7 @@ final class JournalDump {
     }
 
     /** Reads a journal that a broker may be writing concurrently. Damage counts only if it is found twice in a row. */
-    private static JournalContents settled(JournalId id, ReadOnlyFile file) throws IOException {
+    private static JournalContents readStable(JournalId id, ReadOnlyFile file) throws IOException {
         Optional<String> before = Optional.empty();
         for (int attempt = 1; ; attempt++) {
             JournalContents contents = JournalContents.read(id, file::read, file.sizeBytes());
@@ -124,7 +124,7 @@ final class JournalDump {
 
     private void block(ReadOnlyFile file, JournalContents.Block block, List<JournalContents.Stored> entries)
             throws IOException {
-        out.content(new Document(
+        out.content(new LogDumpEntry(
                 "journal-block",
                 new BlockFields(
                         block.position(),
@@ -133,7 +133,7 @@ final class JournalDump {
                         entries.size())));
         for (JournalContents.Stored stored : entries) {
             JournalEntry entry = stored.entry();
-            out.content(new Document(
+            out.content(new LogDumpEntry(
                     "journal-entry",
                     new EntryFields(
                             entry.partition().topic().toString(),
@@ -149,15 +149,16 @@ final class JournalDump {
         }
     }
 
-    Span spanOf(String partition) throws IOException {
-        Span span = Span.NONE;
-        for (JournalMark mark : JournalMark.among(ReadOnlyFiles.list(partition).orElse(List.of()))) {
-            span = span.with(summaryOf(partition, mark).spans().getOrDefault(mark.number(), Span.NONE));
+    Range rangeOf(String partition) throws IOException {
+        Range range = Range.NONE;
+        for (JournaledSegmentMark mark :
+                JournaledSegmentMark.among(ReadOnlyFiles.list(partition).orElse(List.of()))) {
+            range = range.with(summaryOf(partition, mark).ranges().getOrDefault(mark.number(), Range.NONE));
         }
-        return span;
+        return range;
     }
 
-    private Summary summaryOf(String partition, JournalMark mark) throws IOException {
+    private Summary summaryOf(String partition, JournaledSegmentMark mark) throws IOException {
         String path = journalOf(partition, mark);
         if (!summaries.containsKey(path)) {
             summaries.put(path, summarize(path, mark.journal()));
@@ -171,18 +172,18 @@ final class JournalDump {
             return new Summary(Map.of(), Optional.empty());
         }
         try (ReadOnlyFile file = opened.get()) {
-            JournalContents contents = settled(id, file);
-            Map<Long, Span> spans = new HashMap<>();
+            JournalContents contents = readStable(id, file);
+            Map<Long, Range> ranges = new HashMap<>();
             for (JournalContents.Block block : contents.blocks()) {
                 // The batches of a block that has been overwritten are durable in their segments.
                 contents.entriesOf(block, file::read)
                         .orElse(List.of())
-                        .forEach(stored -> spans.merge(
+                        .forEach(stored -> ranges.merge(
                                 stored.entry().mark(),
-                                new Span(stored.baseOffset(), stored.entry().nextOffset()),
-                                Span::with));
+                                new Range(stored.baseOffset(), stored.entry().nextOffset()),
+                                Range::with));
             }
-            return new Summary(spans, contents.damage());
+            return new Summary(ranges, contents.damage());
         }
     }
 }

@@ -12,23 +12,23 @@ import java.util.Set;
  * directory, and dumps or verifies it.
  */
 public final class LogDump {
-    private final DumpOutput out;
-    private final DumpOptions options;
+    private final LogDumpOutput out;
+    private final LogDumpOptions options;
     private final JournalDump journals;
 
-    private LogDump(DumpOutput out) {
+    private LogDump(LogDumpOutput out) {
         this.out = out;
         this.journals = new JournalDump(out);
         this.options = out.options();
     }
 
     /** Returns the number of problems found. A dump whose output has ended stops, and reports none. */
-    public static long run(DumpOptions options, PrintStream stream) throws IOException {
-        DumpOutput out = new DumpOutput(options, stream);
+    public static long run(LogDumpOptions options, PrintStream stream) throws IOException {
+        LogDumpOutput out = new LogDumpOutput(options, stream);
         try {
             new LogDump(out).dump(options.path());
             out.summary();
-        } catch (DumpOutput.OutputEndedException e) {
+        } catch (LogDumpOutput.OutputEndedException e) {
             return 0; // The stream's owner knows whether that is an error.
         }
         stream.flush();
@@ -48,9 +48,10 @@ public final class LogDump {
         List<String> names = ReadOnlyFiles.list(path).orElse(List.of());
         if (MetadataDump.isMetadata(path)) {
             new MetadataDump(out).dump(path);
-        } else if (names.stream().anyMatch(RemoteDump::isRemote)) {
-            for (String name : names.stream().filter(RemoteDump::isRemote).toList()) {
-                RemoteDump.dump(out, path + "/" + name);
+        } else if (names.stream().anyMatch(RemoteStorageObjectDump::isRemote)) {
+            for (String name :
+                    names.stream().filter(RemoteStorageObjectDump::isRemote).toList()) {
+                RemoteStorageObjectDump.dump(out, path + "/" + name);
             }
         } else if (isPartition(names)) {
             PartitionDump.dump(out, journals, path);
@@ -63,14 +64,14 @@ public final class LogDump {
     }
 
     private static boolean isPartition(List<String> names) {
-        return names.contains(FileNames.PARTITION_METADATA)
-                || !FileNames.offsets(names, FileNames.LOG).isEmpty();
+        return names.contains(LogFileNames.PARTITION_METADATA)
+                || !LogFileNames.offsets(names, LogFileNames.LOG).isEmpty();
     }
 
     private static boolean isLogDirectory(List<String> names) {
-        return names.contains(FileNames.META)
-                || names.contains(FileNames.RECOVERY_POINTS)
-                || names.stream().anyMatch(FileNames::isPartition);
+        return names.contains(LogFileNames.META)
+                || names.contains(LogFileNames.RECOVERY_POINTS)
+                || names.stream().anyMatch(LogFileNames::isPartition);
     }
 
     /** The files of a log directory, then its partitions; directories that wait for deletion are only named. */
@@ -78,7 +79,7 @@ public final class LogDump {
         for (String name : names) {
             String child = path + "/" + name;
             if (!ReadOnlyFiles.isDirectory(child)
-                    && !SideFiles.dump(out, child)
+                    && !AuxiliaryLogFileDump.dump(out, child)
                     && !journals.dump(child)
                     && !isOurs(name)) {
                 out.notice(child, -1, -1, "not a file of a log directory");
@@ -89,7 +90,7 @@ public final class LogDump {
             if (!ReadOnlyFiles.isDirectory(child)) {
                 continue;
             }
-            if (FileNames.isPartition(name)) {
+            if (LogFileNames.isPartition(name)) {
                 PartitionDump.dump(out, journals, child);
             } else if (name.matches(".*-(new|delete|future|copying|stray)")) {
                 out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
@@ -122,35 +123,35 @@ public final class LogDump {
     }
 
     private void file(String path) throws IOException {
-        String name = FileNames.of(path);
-        OptionalLong base = FileNames.leadingOffset(name);
-        if (SideFiles.dump(out, path) || journals.dump(path)) {
+        String name = LogFileNames.of(path);
+        OptionalLong base = LogFileNames.leadingOffset(name);
+        if (AuxiliaryLogFileDump.dump(out, path) || journals.dump(path)) {
             return;
         }
-        if (RemoteDump.isRemote(name)) {
-            RemoteDump.dump(out, path);
+        if (RemoteStorageObjectDump.isRemote(name)) {
+            RemoteStorageObjectDump.dump(out, path);
         } else if (MetadataDump.isRaftLog(name)) {
             new MetadataDump(out).dumpRaftLog(path);
         } else if (base.isPresent() && isIndex(name)) {
             index(path, name, base.getAsLong());
         } else if (base.isPresent()) {
-            new PartitionDump(out, journals, FileNames.parent(path)).dumpSegment(base.getAsLong(), name);
+            new PartitionDump(out, journals, LogFileNames.parent(path)).dumpSegment(base.getAsLong(), name);
         } else {
             throw new IOException(path + " is not a known type of file");
         }
     }
 
     private static boolean isIndex(String name) {
-        return name.endsWith(FileNames.OFFSET_INDEX) || name.endsWith(FileNames.TIME_INDEX);
+        return name.endsWith(LogFileNames.OFFSET_INDEX) || name.endsWith(LogFileNames.TIME_INDEX);
     }
 
     /** An index is checked against its segment, which is walked for that. */
     private void index(String path, String name, long base) throws IOException {
-        String log = FileNames.stem(name) + FileNames.LOG;
+        String log = LogFileNames.stem(name) + LogFileNames.LOG;
         if (!options.isVerifying()) {
             IndexDump.dump(out, path, base);
-        } else if (ReadOnlyFiles.exists(FileNames.parent(path) + "/" + log)) {
-            new PartitionDump(out, journals, FileNames.parent(path)).dumpSegment(base, log);
+        } else if (ReadOnlyFiles.exists(LogFileNames.parent(path) + "/" + log)) {
+            new PartitionDump(out, journals, LogFileNames.parent(path)).dumpSegment(base, log);
         } else {
             throw new IOException(path + " cannot be checked without " + log + " beside it");
         }

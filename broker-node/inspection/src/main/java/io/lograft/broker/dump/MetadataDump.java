@@ -1,7 +1,7 @@
 package io.lograft.broker.dump;
 
 import io.lograft.broker.log.io.ReadOnlyFiles;
-import io.lograft.metadata.ratis.MetadataReader;
+import io.lograft.metadata.ratis.MetadataFileReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,22 +17,22 @@ final class MetadataDump {
 
     private record Entry(long term, long index, String entry, String type, String text) {}
 
-    private final DumpOutput out;
-    private final DumpOptions options;
+    private final LogDumpOutput out;
+    private final LogDumpOptions options;
     private long nextIndex = -1;
 
-    MetadataDump(DumpOutput out) {
+    MetadataDump(LogDumpOutput out) {
         this.out = out;
         this.options = out.options();
     }
 
     /** True for a metadata directory, and for each of the directories in it that can be shown alone. */
     static boolean isMetadata(String path) throws IOException {
-        return MetadataReader.isStore(path) || !groups(path).isEmpty() || isGroup(path);
+        return MetadataFileReader.isStore(path) || !groups(path).isEmpty() || isGroup(path);
     }
 
     static boolean isRaftLog(String name) {
-        return MetadataReader.isRaftLog(name);
+        return MetadataFileReader.isRaftLog(name);
     }
 
     private static boolean isGroup(String path) {
@@ -50,7 +50,7 @@ final class MetadataDump {
     }
 
     void dump(String path) throws IOException {
-        if (MetadataReader.isStore(path)) {
+        if (MetadataFileReader.isStore(path)) {
             store(path);
             return;
         }
@@ -58,7 +58,7 @@ final class MetadataDump {
             group(path);
             return;
         }
-        SideFiles.dump(out, path + "/" + FileNames.META);
+        AuxiliaryLogFileDump.dump(out, path + "/" + LogFileNames.META);
         for (String group : groups(path)) {
             group(group);
         }
@@ -71,7 +71,7 @@ final class MetadataDump {
         String current = path + "/current/";
         List<String> names = new ArrayList<>(ReadOnlyFiles.list(current).orElse(List.of()));
         names.removeIf(name -> !isRaftLog(name));
-        names.sort(Comparator.comparingLong(MetadataReader::firstIndex));
+        names.sort(Comparator.comparingLong(MetadataFileReader::firstIndex));
         for (String name : names) {
             dumpRaftLog(current + name);
         }
@@ -93,9 +93,9 @@ final class MetadataDump {
             return;
         }
         out.file(path, "raft-log", -1);
-        boolean isOpen = MetadataReader.isOpen(path);
+        boolean isOpen = MetadataFileReader.isOpen(path);
         try {
-            MetadataReader.readRaftLog(path, entry -> entry(path, entry));
+            MetadataFileReader.readRaftLog(path, entry -> entry(path, entry));
         } catch (IOException e) {
             String text = "entries end before index " + nextIndex + ": " + e.getMessage();
             if (!ReadOnlyFiles.exists(path)) {
@@ -108,7 +108,7 @@ final class MetadataDump {
         }
     }
 
-    private void entry(String path, MetadataReader.RaftEntry entry) {
+    private void entry(String path, MetadataFileReader.RaftEntry entry) {
         if (nextIndex >= 0 && entry.index() != nextIndex) {
             out.problem(path, -1, entry.index(), "index " + entry.index() + " follows " + (nextIndex - 1));
         }
@@ -121,9 +121,9 @@ final class MetadataDump {
     /** Dumps a store or a checkpoint. It retries, because the voter may delete RocksDB files during the read. */
     private void store(String path) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            List<MetadataReader.StoredRecord> records = new ArrayList<>();
+            List<MetadataFileReader.StoredRecord> records = new ArrayList<>();
             try {
-                var position = MetadataReader.readStore(path, records::add);
+                var position = MetadataFileReader.readStore(path, records::add);
                 out.file(path, "metadata-store", -1);
                 out.content("metadata-position", position);
                 records.forEach(stored -> out.content("metadata-record", stored));

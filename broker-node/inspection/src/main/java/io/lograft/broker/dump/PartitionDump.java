@@ -1,6 +1,6 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.dump.format.Document;
+import io.lograft.broker.dump.format.LogDumpEntry;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import java.io.IOException;
 import java.util.List;
@@ -12,42 +12,42 @@ import java.util.Optional;
 final class PartitionDump {
     private static final int ATTEMPTS = 10;
 
-    private final DumpOutput out;
-    private final DumpOptions options;
-    private final PartitionContext surroundings;
-    private final LogChecks checks;
+    private final LogDumpOutput out;
+    private final LogDumpOptions options;
+    private final PartitionDumpContext context;
+    private final LogConsistencyVerifier checks;
     private final JournalDump journals;
-    private final JournalDump.Span journaled;
+    private final JournalDump.Range journaled;
     private final String directory;
 
-    PartitionDump(DumpOutput out, JournalDump journals, String directory) throws IOException {
+    PartitionDump(LogDumpOutput out, JournalDump journals, String directory) throws IOException {
         this.out = out;
         this.options = out.options();
         this.directory = directory;
-        this.journaled = journals.spanOf(directory);
-        this.surroundings = PartitionContext.of(directory, options.isCompacted(), journaled.fromOffset());
+        this.journaled = journals.rangeOf(directory);
+        this.context = PartitionDumpContext.of(directory, options.isCompacted(), journaled.fromOffset());
         this.journals = journals;
-        this.checks = new LogChecks(out, surroundings);
+        this.checks = new LogConsistencyVerifier(out, context);
     }
 
     /**
      * Dumps or verifies the directory. A running broker can cause transient mismatches, so problems are reported only
      * if they recur while the file list is unchanged, or if every attempt finds some.
      */
-    static void dump(DumpOutput out, JournalDump journals, String directory) throws IOException {
-        List<Document> previous = List.of();
+    static void dump(LogDumpOutput out, JournalDump journals, String directory) throws IOException {
+        List<LogDumpEntry> previous = List.of();
         for (int attempt = 1; ; attempt++) {
             Optional<List<String>> before = ReadOnlyFiles.list(directory);
             out.begin();
             new PartitionDump(out, journals, directory).dump(before);
-            List<Document> problems = out.problemsHeld();
+            List<LogDumpEntry> problems = out.bufferedProblems();
             boolean isStill =
                     problems.equals(previous) && ReadOnlyFiles.list(directory).equals(before);
             if (problems.isEmpty() || isStill || attempt == ATTEMPTS) {
                 out.commit();
                 return;
             }
-            out.takeBack();
+            out.rollBack();
             previous = problems;
         }
     }
@@ -61,13 +61,13 @@ final class PartitionDump {
         for (String name : names.get()) {
             sideFile(name);
         }
-        List<Long> bases = surroundings.bases();
-        SegmentDump segments = new SegmentDump(out, surroundings, checks);
+        List<Long> bases = context.bases();
+        SegmentDump segments = new SegmentDump(out, context, checks);
         for (int i = 0; i < bases.size(); i++) {
             long base = bases.get(i);
             long next = i + 1 < bases.size() ? bases.get(i + 1) : Long.MAX_VALUE;
             if (options.isInRange(base, Math.max(base, next - 1))) {
-                segments.dump(directory + "/" + FileNames.offsetName(base, FileNames.LOG), base);
+                segments.dump(directory + "/" + LogFileNames.offsetName(base, LogFileNames.LOG), base);
                 if (!options.isVerifying()) {
                     indexes(base);
                 }
@@ -98,19 +98,19 @@ final class PartitionDump {
 
     private void sideFile(String name) throws IOException {
         String path = directory + "/" + name;
-        boolean isOfSegment = FileNames.offset(name, FileNames.LOG).isPresent()
-                || FileNames.offset(name, FileNames.OFFSET_INDEX).isPresent()
-                || FileNames.offset(name, FileNames.TIME_INDEX).isPresent();
-        if (isOfSegment || (!SideFiles.dump(out, path) && !journals.dump(path) && !isLeftover(name))) {
+        boolean isOfSegment = LogFileNames.offset(name, LogFileNames.LOG).isPresent()
+                || LogFileNames.offset(name, LogFileNames.OFFSET_INDEX).isPresent()
+                || LogFileNames.offset(name, LogFileNames.TIME_INDEX).isPresent();
+        if (isOfSegment || (!AuxiliaryLogFileDump.dump(out, path) && !journals.dump(path) && !isLeftover(name))) {
             if (!isOfSegment) {
                 out.notice(path, -1, -1, "not a file of a partition");
             }
             return;
         }
-        boolean isSnapshot = FileNames.offset(name, FileNames.SNAPSHOT).isPresent();
+        boolean isSnapshot = LogFileNames.offset(name, LogFileNames.SNAPSHOT).isPresent();
         if (isSnapshot && options.isVerifying() && !options.hasRange()) {
-            Optional<byte[]> content = ReadOnlyFiles.readWhole(path, TextFile.SIZE_BYTES_MAX);
-            if (content.isPresent() && !checks.expect(path, content.get())) {
+            Optional<byte[]> content = ReadOnlyFiles.readWhole(path, CheckpointTextReader.SIZE_BYTES_MAX);
+            if (content.isPresent() && !checks.expectSnapshot(path, content.get())) {
                 out.notice(path, -1, -1, "too many producers to be compared with the log; checked for itself only");
             }
         }
@@ -130,31 +130,32 @@ final class PartitionDump {
     }
 
     private void indexes(long base) throws IOException {
-        IndexDump.dump(out, directory + "/" + FileNames.offsetName(base, FileNames.OFFSET_INDEX), base);
-        IndexDump.dump(out, directory + "/" + FileNames.offsetName(base, FileNames.TIME_INDEX), base);
+        IndexDump.dump(out, directory + "/" + LogFileNames.offsetName(base, LogFileNames.OFFSET_INDEX), base);
+        IndexDump.dump(out, directory + "/" + LogFileNames.offsetName(base, LogFileNames.TIME_INDEX), base);
     }
 
     /** Flushed records must still be there; a truncation meanwhile lowers that bound. */
     private void checkEnd() throws IOException {
         long end = checks.nextOffset();
-        boolean isPartition = FileNames.isPartition(FileNames.of(directory));
-        if (options.hasRange() || !isPartition || surroundings.durableOffset() <= end) {
+        boolean isPartition = LogFileNames.isPartition(LogFileNames.of(directory));
+        if (options.hasRange() || !isPartition || context.durableOffset() <= end) {
             return;
         }
-        long durable = PartitionContext.durableOffset(FileNames.parent(directory), FileNames.of(directory), directory);
-        if (Math.min(durable, surroundings.durableOffset()) > end) {
+        long durable = PartitionDumpContext.durableOffset(
+                LogFileNames.parent(directory), LogFileNames.of(directory), directory);
+        if (Math.min(durable, context.durableOffset()) > end) {
             out.problem(
                     directory,
                     -1,
                     end,
-                    "the checkpoints say that all below offset " + surroundings.durableOffset()
+                    "the checkpoints say that all below offset " + context.durableOffset()
                             + " was flushed or committed, but the log ends at " + end);
         }
     }
 
     /** One segment alone, with its indexes, by the name of any of its files. */
     void dumpSegment(long base, String fileName) throws IOException {
-        new SegmentDump(out, surroundings, checks).dump(directory + "/" + fileName, base);
+        new SegmentDump(out, context, checks).dump(directory + "/" + fileName, base);
         if (options.isVerifying()) {
             checks.end(false);
         }

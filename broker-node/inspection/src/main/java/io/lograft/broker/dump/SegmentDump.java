@@ -2,9 +2,9 @@ package io.lograft.broker.dump;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.dump.format.BatchDocuments;
-import io.lograft.broker.dump.format.Document;
-import io.lograft.broker.dump.format.GroupDocuments;
+import io.lograft.broker.dump.format.BatchDumpFormatter;
+import io.lograft.broker.dump.format.GroupRecordDumpFormatter;
+import io.lograft.broker.dump.format.LogDumpEntry;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
@@ -28,32 +28,32 @@ final class SegmentDump {
     /** A broker of 0.3.0 writes up to so many zeros behind the last batch of a segment. */
     private static final int ZEROS_BYTES_MAX = 128 << 10;
 
-    private record OfGroupLog(Document.Typed group) {}
+    private record OfGroupLog(LogDumpEntry.Typed group) {}
 
     private record NotOfGroupLog(String group) {}
 
-    private final DumpOutput out;
-    private final DumpOptions options;
-    private final PartitionContext surroundings;
-    private final LogChecks checks;
+    private final LogDumpOutput out;
+    private final LogDumpOptions options;
+    private final PartitionDumpContext context;
+    private final LogConsistencyVerifier checks;
     private String path;
     private long base;
-    private Frame suspect;
+    private DumpedBatch suspect;
     private boolean isTorn;
 
-    SegmentDump(DumpOutput out, PartitionContext surroundings, LogChecks checks) {
+    SegmentDump(LogDumpOutput out, PartitionDumpContext context, LogConsistencyVerifier checks) {
         this.out = out;
         this.options = out.options();
-        this.surroundings = surroundings;
+        this.context = context;
         this.checks = checks;
     }
 
     /** Shows or checks a run of batches in a file that is no segment. They stand alone, and none may be torn. */
-    static void dumpBatches(DumpOutput out, ReadOnlyFile file, long baseOffset, long position, long sizeBytes)
+    static void dumpBatches(LogDumpOutput out, ReadOnlyFile file, long baseOffset, long position, long sizeBytes)
             throws IOException {
-        PartitionContext alone =
-                new PartitionContext(FileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());
-        SegmentDump dump = new SegmentDump(out, alone, new LogChecks(out, alone));
+        PartitionDumpContext alone = new PartitionDumpContext(
+                LogFileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());
+        SegmentDump dump = new SegmentDump(out, alone, new LogConsistencyVerifier(out, alone));
         dump.path = file.path();
         dump.base = baseOffset;
         dump.walk(file, position, position + sizeBytes, Optional.empty());
@@ -66,23 +66,23 @@ final class SegmentDump {
         suspect = null;
         isTorn = false;
         if (!options.isVerifying()) {
-            try (IndexSeek seek = IndexSeek.open(path)) {
+            try (OffsetIndexLookup seek = OffsetIndexLookup.open(path)) {
                 dump(Optional.empty(), seek);
             }
             return !isTorn;
         }
-        boolean isClosed = !surroundings.isActive(base);
-        try (IndexChecks indexes = IndexChecks.open(out, path, base, isClosed)) {
+        boolean isClosed = !context.isActive(base);
+        try (SegmentIndexVerifier indexes = SegmentIndexVerifier.open(out, path, base, isClosed)) {
             dump(Optional.of(indexes), null);
         }
         return !isTorn;
     }
 
-    private void dump(Optional<IndexChecks> indexes, IndexSeek seek) throws IOException {
+    private void dump(Optional<SegmentIndexVerifier> indexes, OffsetIndexLookup seek) throws IOException {
         Optional<ReadOnlyFile> opened = ReadOnlyFiles.open(path);
         if (opened.isEmpty()) {
             out.notice(path, -1, base, "the file vanished before it was read; retention deletes old segments");
-            checks.vanished();
+            checks.onSegmentDeleted();
             return;
         }
         try (ReadOnlyFile file = opened.get()) {
@@ -101,7 +101,7 @@ final class SegmentDump {
      * the file.
      */
     private boolean isBatch(ReadOnlyFile file, long start, long end) throws IOException {
-        SegmentFrames probe = new SegmentFrames(file, start, end, SegmentFrames.Depth.CHECKSUMS);
+        SegmentDumpScanner probe = new SegmentDumpScanner(file, start, end, SegmentDumpScanner.Depth.CHECKSUMS);
         return start == 0
                 || (probe.next()
                         && probe.frame().isValid()
@@ -109,23 +109,24 @@ final class SegmentDump {
                         && probe.frame().baseOffset() <= options.fromOffset());
     }
 
-    private void walk(ReadOnlyFile file, long start, long end, Optional<IndexChecks> indexes) throws IOException {
-        SegmentFrames frames = frames(file, start, end);
+    private void walk(ReadOnlyFile file, long start, long end, Optional<SegmentIndexVerifier> indexes)
+            throws IOException {
+        SegmentDumpScanner frames = frames(file, start, end);
         long lastOffset = base - 1;
         boolean isPastRange = false;
         // Stop at the original size. A broker that overwrites its trailing zeros ends no batch exactly there, and a
         // slow dump would follow it forever.
         while (!isPastRange && frames.nextPosition() < end) {
             if (!frames.next()) {
-                SegmentFrames again = frames.damage() == null ? frames : reread(file, frames);
+                SegmentDumpScanner again = frames.damage() == null ? frames : reread(file, frames);
                 if (again == frames) {
                     break;
                 }
                 frames = again;
             }
-            Frame frame = frames.frame();
+            DumpedBatch frame = frames.frame();
             if (!frame.isValid()) {
-                SegmentFrames again = rereadFrame(file, frame);
+                SegmentDumpScanner again = rereadFrame(file, frame);
                 frames = again == null ? frames : again;
                 frame = frames.frame();
             }
@@ -145,16 +146,16 @@ final class SegmentDump {
         }
     }
 
-    private SegmentFrames frames(ReadOnlyFile file, long start, long end) {
+    private SegmentDumpScanner frames(ReadOnlyFile file, long start, long end) {
         boolean needsRecords = options.isVerifying() || options.showsRecords();
-        return new SegmentFrames(
-                file, start, end, needsRecords ? SegmentFrames.Depth.RECORDS : SegmentFrames.Depth.CHECKSUMS);
+        return new SegmentDumpScanner(
+                file, start, end, needsRecords ? SegmentDumpScanner.Depth.RECORDS : SegmentDumpScanner.Depth.CHECKSUMS);
     }
 
     /** Rereads the position at which no batch was found. Returns the given scanner if there still is none. */
-    private SegmentFrames reread(ReadOnlyFile file, SegmentFrames frames) throws IOException {
+    private SegmentDumpScanner reread(ReadOnlyFile file, SegmentDumpScanner frames) throws IOException {
         for (int i = 0; i < ATTEMPTS; i++) {
-            SegmentFrames again = frames(file, frames.nextPosition(), file.sizeBytes());
+            SegmentDumpScanner again = frames(file, frames.nextPosition(), file.sizeBytes());
             if (again.next() && again.frame().isValid()) {
                 return again;
             }
@@ -162,23 +163,23 @@ final class SegmentDump {
         return frames;
     }
 
-    private SegmentFrames rereadFrame(ReadOnlyFile file, Frame frame) throws IOException {
-        SegmentFrames again = frames(file, frame.position(), file.sizeBytes());
+    private SegmentDumpScanner rereadFrame(ReadOnlyFile file, DumpedBatch frame) throws IOException {
+        SegmentDumpScanner again = frames(file, frame.position(), file.sizeBytes());
         return again.next() && again.frame().isValid() ? again : null;
     }
 
-    private void frame(Frame frame, Optional<IndexChecks> indexes) throws IOException {
+    private void frame(DumpedBatch frame, Optional<SegmentIndexVerifier> indexes) throws IOException {
         if (suspect != null && frame.isValid()) {
             reportBadChecksum(suspect, false);
             suspect = null;
         }
         boolean isShown = options.isInRange(frame.baseOffset(), frame.lastOffset());
         if (isShown) {
-            out.counted(frame.recordCount());
+            out.countBatch(frame.recordCount());
             out.content(document(frame));
         }
         if (!frame.isValid()) {
-            if (surroundings.mayBeTorn(base, frame.baseOffset())) {
+            if (context.mayBeTorn(base, frame.baseOffset())) {
                 suspect = suspect == null ? frame : suspect;
             } else {
                 reportBadChecksum(frame, false);
@@ -203,7 +204,7 @@ final class SegmentDump {
         }
     }
 
-    private void reportBadChecksum(Frame frame, boolean mayBeTorn) {
+    private void reportBadChecksum(DumpedBatch frame, boolean mayBeTorn) {
         String text = "the checksum of the batch of " + frame.sizeBytes() + " bytes does not match";
         if (mayBeTorn) {
             isTorn = true;
@@ -217,13 +218,13 @@ final class SegmentDump {
         }
     }
 
-    private static Document document(Frame frame) {
+    private static LogDumpEntry document(DumpedBatch frame) {
         if (frame.header() != null) {
-            return BatchDocuments.batch(frame.header(), frame.position(), frame.isValid());
+            return BatchDumpFormatter.batch(frame.header(), frame.position(), frame.isValid());
         }
         var bytes = frame.bytes();
-        return BatchDocuments.legacy(
-                new BatchDocuments.LegacyFacts(
+        return BatchDumpFormatter.legacy(
+                new BatchDumpFormatter.LegacyMessageInfo(
                         frame.sizeBytes(),
                         frame.baseOffset(),
                         frame.lastOffset(),
@@ -236,7 +237,7 @@ final class SegmentDump {
                 frame.isValid());
     }
 
-    private void showRecords(Frame frame) {
+    private void showRecords(DumpedBatch frame) {
         BatchHeader header = frame.header();
         boolean isControl = header != null && header.isControl();
         BatchFault fault = frame.forEachRecord(record -> {
@@ -249,25 +250,25 @@ final class SegmentDump {
         }
     }
 
-    private Document recordDocument(BatchHeader header, DecodedRecord record, boolean isControl) {
+    private LogDumpEntry recordDocument(BatchHeader header, DecodedRecord record, boolean isControl) {
         boolean hasSequence = header != null && header.baseSequence() >= 0;
         int sequence = hasSequence
                 ? (int) ((header.baseSequence() + record.offset() - header.baseOffset()) & Integer.MAX_VALUE)
                 : -1;
         Optional<Record> meaning = Optional.empty();
         if (isControl) {
-            meaning = Optional.of(BatchDocuments.control(record));
-        } else if (surroundings.isGroupLog() && record.hasKey()) {
+            meaning = Optional.of(BatchDumpFormatter.control(record));
+        } else if (context.isGroupLog() && record.hasKey()) {
             meaning = Optional.of(group(record));
-        } else if (surroundings.isQueueLog() && record.hasKey()) {
-            meaning = Optional.of(QueueLogDocuments.of(record));
+        } else if (context.isQueueLog() && record.hasKey()) {
+            meaning = Optional.of(QueueStateDumpFormatter.of(record));
         }
-        return BatchDocuments.record(record, sequence, meaning);
+        return BatchDumpFormatter.record(record, sequence, meaning);
     }
 
     private Record group(DecodedRecord record) {
         try {
-            return new OfGroupLog(GroupDocuments.group(GroupRecordCodec.decode(
+            return new OfGroupLog(GroupRecordDumpFormatter.group(GroupRecordCodec.decode(
                     ByteString.copyFrom(record.key()),
                     Optional.ofNullable(record.value()).map(ByteString::copyFrom))));
         } catch (InvalidProtocolBufferException | IllegalArgumentException notOurs) {
@@ -276,7 +277,7 @@ final class SegmentDump {
     }
 
     /** Validates the header's fields, each record's structure, and the records of the group log. */
-    private void checkContent(Frame frame) {
+    private void checkContent(DumpedBatch frame) {
         if (frame.header() == null || frame.bytes() == null) {
             return;
         }
@@ -287,7 +288,7 @@ final class SegmentDump {
                 .or(() -> validator.checkRecords(batch, io.lograft.record.RecordCursor.DECOMPRESSED_BYTES_MAX))
                 .ifPresent(fault ->
                         out.problem(path, frame.position(), frame.baseOffset(), fault.code() + ": " + fault.message()));
-        if (surroundings.isGroupLog() && !frame.header().isControl()) {
+        if (context.isGroupLog() && !frame.header().isControl()) {
             frame.forEachRecord(record -> {
                 if (record.hasKey() && group(record) instanceof NotOfGroupLog(String notOurs)) {
                     out.problem(path, frame.position(), record.offset(), notOurs);
@@ -296,7 +297,7 @@ final class SegmentDump {
         }
     }
 
-    private void end(ReadOnlyFile file, SegmentFrames frames, long nextOffset) throws IOException {
+    private void end(ReadOnlyFile file, SegmentDumpScanner frames, long nextOffset) throws IOException {
         if (suspect != null) {
             reportBadChecksum(suspect, true);
         }
@@ -307,7 +308,7 @@ final class SegmentDump {
         long left = file.sizeBytes() - position;
         if (left <= 0) {
             out.notice(path, position, nextOffset, "the file was cut here while it was read");
-        } else if (surroundings.mayBeTorn(base, nextOffset)) {
+        } else if (context.mayBeTorn(base, nextOffset)) {
             isTorn = true;
             if (!isWrittenAhead(file, position, left)) {
                 out.notice(path, position, nextOffset, "torn tail of " + left + " bytes: " + frames.damage());

@@ -27,10 +27,10 @@ public final class BalanceFindings {
      * Fetches the controller's balance status for one topic, or for all if the name is empty. Returns empty if the
      * cluster does not support healing yet or does not respond, so that other findings are still shown.
      */
-    public static Optional<BalanceDescription> ask(Admin admin, ClusterDescription cluster, String topic) {
+    public static Optional<BalanceDescription> fetchStatus(Admin admin, ClusterDescription cluster, String topic) {
         return !Feature.HEALING.isSupportedAt(cluster.metadataVersion()) || cluster.controllerId() < 0
                 ? Optional.empty()
-                : HealthReport.ifAnswered(() -> admin.balance().status(topic));
+                : HealthReport.tryQuery(() -> admin.balance().status(topic));
     }
 
     /**
@@ -56,15 +56,15 @@ public final class BalanceFindings {
         if (status.moveCount() > status.moves().size()) {
             sentences.add(Amount.present(status.moveCount() - status.moves().size(), "more partition") + " moving");
         }
-        status.holdups().forEach(holdup -> sentences.add(sentence(holdup)));
+        status.holdups().forEach(blocked -> sentences.add(sentence(blocked)));
         return sentences;
     }
 
     /** Describes which partitions cannot move, why, and what to do about it. */
-    public static String sentence(BalanceDescription.Holdup holdup) {
-        return Amount.present(holdup.partitionCount(), "partition") + " not moving ("
-                + Amount.some(holdup.partitions(), holdup.partitionCount()) + "): " + holdup.text()
-                + (holdup.cure().isEmpty() ? "" : " -> " + holdup.cure());
+    public static String sentence(BalanceDescription.Holdup blocked) {
+        return Amount.present(blocked.partitionCount(), "partition") + " not moving ("
+                + Amount.some(blocked.partitions(), blocked.partitionCount()) + "): " + blocked.text()
+                + (blocked.cure().isEmpty() ? "" : " -> " + blocked.cure());
     }
 
     /** Such as "about 3 min", or what the move waits for. */
@@ -87,15 +87,15 @@ public final class BalanceFindings {
                                         ? new Finding(
                                                 "is worth moving" + where,
                                                 "lograft broker config --set balance.mode=heal")
-                                        : Finding.passing("is being moved by the controller" + where + " ("
+                                        : Finding.withoutAdvice("is being moved by the controller" + where + " ("
                                                 + timeLeft(move) + ")"));
             }
         }
         status.holdups()
-                .forEach(holdup -> holdup.partitions()
+                .forEach(blocked -> blocked.partitions()
                         .forEach(
                                 partition -> findings.computeIfAbsent(partition.partition(), first -> new ArrayList<>())
-                                        .add(new Finding("is not being moved: " + holdup.text(), holdup.cure()))));
+                                        .add(new Finding("is not being moved: " + blocked.text(), blocked.cure()))));
         return findings;
     }
 }

@@ -15,7 +15,7 @@ public record BalanceJson(
         List<BrokerFate> brokers,
         int moveCount,
         List<ExplainedMove> moves,
-        List<StayingPartitions> holdups) {
+        List<BlockedPartitions> holdups) {
 
     /** What the controller plans for a broker, such as one that is down, in maintenance or leaving. */
     public record BrokerFate(
@@ -41,7 +41,7 @@ public record BalanceJson(
             Optional<Integer> waitsFor) {}
 
     /** Partitions whose moves are blocked for the same reason. */
-    public record StayingPartitions(
+    public record BlockedPartitions(
             int brokerId,
             String obstacle,
             String text,
@@ -58,7 +58,7 @@ public record BalanceJson(
                 status.brokers().stream().map(BalanceJson::broker).toList(),
                 status.moveCount(),
                 status.moves().stream().map(BalanceJson::move).toList(),
-                status.holdups().stream().map(BalanceJson::holdup).toList());
+                status.holdups().stream().map(BalanceJson::blockedPartitions).toList());
     }
 
     public static BrokerFate broker(BalanceDescription.Broker broker) {
@@ -86,14 +86,14 @@ public record BalanceJson(
                 move.waitsFor());
     }
 
-    private static StayingPartitions holdup(BalanceDescription.Holdup holdup) {
-        return new StayingPartitions(
-                holdup.brokerId(),
-                holdup.obstacle(),
-                holdup.text(),
-                Optional.of(holdup.cure()).filter(cure -> !cure.isEmpty()),
-                holdup.isBlocking(),
-                holdup.partitionCount(),
-                holdup.partitions().stream().map(TopicPartition::toString).toList());
+    private static BlockedPartitions blockedPartitions(BalanceDescription.Holdup blocked) {
+        return new BlockedPartitions(
+                blocked.brokerId(),
+                blocked.obstacle(),
+                blocked.text(),
+                Optional.of(blocked.cure()).filter(cure -> !cure.isEmpty()),
+                blocked.isBlocking(),
+                blocked.partitionCount(),
+                blocked.partitions().stream().map(TopicPartition::toString).toList());
     }
 }

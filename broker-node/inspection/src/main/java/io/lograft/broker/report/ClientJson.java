@@ -39,7 +39,8 @@ public final class ClientJson {
 
     private static Connection connection(Diagnostics.Connection connection) {
         Traffic traffic = traffic(connection.who(), connection.software(), connection.rates());
-        return new Connection(traffic, connection.brokerId(), Absent.ifZero(connection.port()), connection.since());
+        return new Connection(
+                traffic, connection.brokerId(), SentinelOptionals.ifZero(connection.port()), connection.since());
     }
 
     private static Traffic traffic(Diagnostics.Who who, Diagnostics.Software software, Diagnostics.Rates rates) {

@@ -23,54 +23,54 @@ public final class ClusterHealth {
      * @param quorum empty if no broker could describe the metadata quorum
      * @param ages how long each kind of problem has lasted, if known
      */
-    public static List<String> troubles(
+    public static List<String> findings(
             ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Duration> ages) {
         Function<Problem, String> age = problem -> ages.containsKey(problem)
                 ? " for " + Amount.ofSeconds(ages.get(problem).toSeconds())
                 : "";
-        List<String> troubles = new ArrayList<>();
+        List<String> findings = new ArrayList<>();
         if (cluster.controllerId() < 0) {
-            troubles.add("there is no controller" + age.apply(Problem.NO_CONTROLLER));
+            findings.add("there is no controller" + age.apply(Problem.NO_CONTROLLER));
         }
         List<Integer> fenced = cluster.brokers().stream()
-                .filter(broker -> broker.isFenced() && !isTakenOut(broker))
+                .filter(broker -> broker.isFenced() && !isDecommissioned(broker))
                 .map(ClusterDescription.Broker::id)
                 .toList();
         if (!fenced.isEmpty()) {
-            troubles.add(brokers(fenced) + (fenced.size() == 1 ? " is" : " are") + " down"
+            findings.add(brokers(fenced) + (fenced.size() == 1 ? " is" : " are") + " down"
                     + age.apply(Problem.BROKER_NOT_LIVE));
         }
         String sickFor = age.apply(Problem.BROKER_SICK);
         cluster.brokers().stream()
                 .flatMap(broker -> broker.sicknesses().stream())
-                .forEach(sickness -> troubles.add(
+                .forEach(sickness -> findings.add(
                         sickness.description() + (sickFor.isEmpty() || sickness.isOnProbation() ? "" : "," + sickFor)));
-        quorum.ifPresent(known -> addVoters(known, fenced, troubles));
+        quorum.ifPresent(known -> addVoters(known, fenced, findings));
         if (cluster.voters().size() < cluster.gaps().wantedVoterCount()) {
-            troubles.add(missingVoters(cluster, age.apply(Problem.VOTER_MISSING)));
+            findings.add(missingVoters(cluster, age.apply(Problem.VOTER_MISSING)));
         }
         if (!cluster.gaps().unreachableLeaders().isEmpty()) {
-            troubles.add("Kafka clients cannot reach the partitions led by "
+            findings.add("Kafka clients cannot reach the partitions led by "
                     + brokers(cluster.gaps().unreachableLeaders())
                     + age.apply(Problem.LEADER_UNREACHABLE)
                     + " (each leader needs a Kafka listener with an advertised address of its own)");
         }
         for (ClusterDescription.Broker broker : cluster.brokers()) {
             if (broker.offlineDirectories() > 0) {
-                troubles.add("broker " + broker.id() + " has " + broker.offlineDirectories()
+                findings.add("broker " + broker.id() + " has " + broker.offlineDirectories()
                         + " log directories offline" + age.apply(Problem.DIRECTORY_OFFLINE));
             }
             if (broker.fullDirectories() > 0) {
-                troubles.add("broker " + broker.id() + " has " + broker.fullDirectories()
+                findings.add("broker " + broker.id() + " has " + broker.fullDirectories()
                         + " log directories whose disks are full" + age.apply(Problem.DIRECTORY_FULL));
             }
         }
         ClusterDescription.Examples names = cluster.examples();
-        String cure = cluster.gaps().awaitsResume()
+        String remedy = cluster.gaps().awaitsResume()
                 ? ", because the metadata was restored (start all brokers, then run \"lograft metadata resume\")"
                 : "";
         addPartitions(
-                cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE) + cure, troubles);
+                cluster.offlinePartitions(), "offline", names.offline(), age.apply(Problem.OFFLINE) + remedy, findings);
         addPartitions(
                 cluster.belowMinimumPartitions(),
                 cluster.belowMinimumPartitions() == 1
@@ -78,14 +78,14 @@ public final class ClusterHealth {
                         : "below their minimum of in-sync replicas and refuse records",
                 names.belowMinimum(),
                 age.apply(Problem.BELOW_MINIMUM),
-                troubles);
+                findings);
         addPartitions(
                 cluster.underReplicatedPartitions(),
                 "under-replicated",
                 names.underReplicated(),
                 age.apply(Problem.UNDER_REPLICATED),
-                troubles);
-        return troubles;
+                findings);
+        return findings;
     }
 
     /**
@@ -103,7 +103,7 @@ public final class ClusterHealth {
     /**
      * Returns whether a broker is drained and has neither a replica nor a vote, so that its being down is no problem.
      */
-    private static boolean isTakenOut(ClusterDescription.Broker broker) {
+    private static boolean isDecommissioned(ClusterDescription.Broker broker) {
         return broker.isDraining() && broker.replicaCount() == 0 && !broker.isVoter();
     }
 
@@ -130,25 +130,25 @@ public final class ClusterHealth {
                 + ", or correct metadata.voters)";
     }
 
-    private static void addVoters(QuorumDescription quorum, List<Integer> down, List<String> troubles) {
+    private static void addVoters(QuorumDescription quorum, List<Integer> down, List<String> findings) {
         for (QuorumDescription.Voter voter : quorum.voters()) {
             String name = "voter " + voter.brokerId();
             String replace = "\"lograft metadata replace-voter " + voter.brokerId() + "\"";
             if (voter.hasNewDirectory()) {
-                troubles.add(name + " runs with a new metadata directory, and cannot vote (if the old one is lost, run "
+                findings.add(name + " runs with a new metadata directory, and cannot vote (if the old one is lost, run "
                         + replace + ")");
             } else if (voter.isSilent() && down.contains(voter.brokerId())) {
-                troubles.add(name + " is silent");
+                findings.add(name + " is silent");
             } else if (voter.isSilent()) {
-                troubles.add(name + " is silent although its broker is live (see that broker's /healthz, and check its"
+                findings.add(name + " is silent although its broker is live (see that broker's /healthz, and check its"
                         + " Raft port)");
             }
             if (voter.isStalled()) {
-                troubles.add(name + " is stalled");
+                findings.add(name + " is stalled");
             }
         }
         for (QuorumDescription.Clock clock : quorum.wrongClocks()) {
-            troubles.add("the clock of broker " + clock.brokerId() + " is "
+            findings.add("the clock of broker " + clock.brokerId() + " is "
                     + Amount.ofSeconds(clock.ahead().abs().toSeconds())
                     + (clock.ahead().isNegative() ? " behind" : " ahead"));
         }
@@ -162,10 +162,10 @@ public final class ClusterHealth {
                 .toList();
     }
 
-    private static void addPartitions(int count, String state, List<String> names, String age, List<String> troubles) {
+    private static void addPartitions(int count, String state, List<String> names, String age, List<String> findings) {
         if (count > 0) {
             String examples = names.isEmpty() ? "" : " (" + Amount.some(names, count) + ")";
-            troubles.add(Amount.present(count, "partition") + " " + state + examples + age);
+            findings.add(Amount.present(count, "partition") + " " + state + examples + age);
         }
     }
 }

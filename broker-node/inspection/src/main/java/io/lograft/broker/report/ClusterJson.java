@@ -61,7 +61,7 @@ public final class ClusterJson {
                 broker.id(),
                 broker.host(),
                 broker.port(),
-                Absent.ifEmpty(broker.rack()),
+                SentinelOptionals.ifEmpty(broker.rack()),
                 state(broker.isFenced(), broker.isDraining()),
                 broker.offlineDirectories(),
                 broker.fullDirectories(),
@@ -74,10 +74,10 @@ public final class ClusterJson {
                         .map(one -> new Sickness(
                                 one.kind(),
                                 one.stage(),
-                                Absent.ifEmpty(one.directoryId()),
+                                SentinelOptionals.ifEmpty(one.directoryId()),
                                 one.description(),
                                 one.since(),
-                                Absent.ifEmpty(SicknessFindings.advice(one))))
+                                SentinelOptionals.ifEmpty(SickBrokerFindings.advice(one))))
                         .toList());
     }
 
@@ -101,7 +101,7 @@ public final class ClusterJson {
                 log.map(TopicDescription.Log::lastStableOffset),
                 log.map(TopicDescription.Log::logEnd),
                 log.map(TopicDescription.Log::sizeBytes),
-                Absent.ifNegative(partition.lastUncleanEpoch()),
+                SentinelOptionals.ifNegative(partition.lastUncleanEpoch()),
                 partition.reassignment(),
                 state(topic, partition),
                 log.flatMap(TopicDescription.Log::remote)

@@ -17,7 +17,7 @@ public record Finding(String what, String next, List<TopicPartition> partitions)
         this(what, next, List.of());
     }
 
-    static Finding passing(String what) {
+    static Finding withoutAdvice(String what) {
         return new Finding(what, "");
     }
 
@@ -31,7 +31,7 @@ public record Finding(String what, String next, List<TopicPartition> partitions)
 
     public static List<Advice> json(List<Finding> findings) {
         return findings.stream()
-                .map(finding -> new Advice(finding.what, Absent.ifEmpty(finding.next)))
+                .map(finding -> new Advice(finding.what, SentinelOptionals.ifEmpty(finding.next)))
                 .toList();
     }
 }

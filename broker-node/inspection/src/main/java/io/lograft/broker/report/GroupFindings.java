@@ -60,7 +60,7 @@ final class GroupFindings {
                 && now.members().stream()
                         .flatMap(member -> member.partitions().stream())
                         .noneMatch(partition.topicPartition()::equals));
-        if (!ownerless.isEmpty() && isSettled(now)) {
+        if (!ownerless.isEmpty() && isStable(now)) {
             findings.add(new Finding(
                     "has records that wait in " + Amount.some(ownerless) + ", which no member reads",
                     "subscribe a member to them, or delete these offsets",
@@ -69,15 +69,15 @@ final class GroupFindings {
     }
 
     private void addRebalance(GroupDescription before, Duration passed) {
-        if (!now.members().isEmpty() && !isSettled(now)) {
+        if (!now.members().isEmpty() && !isStable(now)) {
             findings.add(new Finding(
-                    "is " + now.state() + (isSettled(before) ? "" : " for " + passed.toSeconds() + " s and more")
+                    "is " + now.state() + (isStable(before) ? "" : " for " + passed.toSeconds() + " s and more")
                             + ": its members give up partitions and take others over",
                     "if this lasts, a member is not responding: lograft group describe " + now.groupId()));
         }
     }
 
-    private static boolean isSettled(GroupDescription group) {
+    private static boolean isStable(GroupDescription group) {
         return group.state().equals("Stable");
     }
 
@@ -121,7 +121,7 @@ final class GroupFindings {
             if (changes.stream().noneMatch(Change::hasCommitted)) {
                 addStuck(id, standing, passed);
             } else if (!standing.isEmpty()) {
-                addPassedOver(id, standing, passed);
+                addStarved(id, standing, passed);
             } else {
                 addSlow(id, waiting, passed);
             }
@@ -154,7 +154,7 @@ final class GroupFindings {
         boolean isOutOfCredit =
                 member(id).filter(GroupDescription.Member::isOutOfCredit).isPresent();
         findings.add(new Finding(
-                "is stuck in " + standstills(partitions) + ": " + named(id)
+                "is stuck in " + stalledAtAll(partitions) + ": " + named(id)
                         + (isOutOfCredit ? " is out of credit, and" : "") + " committed nothing there in the "
                         + passed.toSeconds() + " s of this check",
                 isOutOfCredit
@@ -168,9 +168,9 @@ final class GroupFindings {
      * Reports partitions without commits whose member commits elsewhere. A slow consumer works through one partition's
      * fetched records while the others wait.
      */
-    private void addPassedOver(String id, List<Partition> partitions, Duration passed) {
+    private void addStarved(String id, List<Partition> partitions, Duration passed) {
         findings.add(new Finding(
-                "is behind in " + standstills(partitions) + ": " + named(id)
+                "is behind in " + stalledAtAll(partitions) + ": " + named(id)
                         + " committed only in its other partitions in the " + passed.toSeconds() + " s of this check",
                 "if the consumer is only slow, make it faster or add members; otherwise it has paused these"
                         + " partitions, or cannot decode their next record",
@@ -202,12 +202,12 @@ final class GroupFindings {
         return "member " + id + member(id).map(member -> " at " + member.host()).orElse("");
     }
 
-    private static String standstills(List<Partition> partitions) {
-        return Amount.some(partitions.stream().map(GroupFindings::standstill).toList());
+    private static String stalledAtAll(List<Partition> partitions) {
+        return Amount.some(partitions.stream().map(GroupFindings::stalledAt).toList());
     }
 
     /** The partition with its committed offset, and the age of the record that waits there. */
-    private static String standstill(Partition partition) {
+    private static String stalledAt(Partition partition) {
         return partition.topicPartition()
                 + (partition.committed().isPresent()
                         ? " at offset " + partition.committed().getAsLong()

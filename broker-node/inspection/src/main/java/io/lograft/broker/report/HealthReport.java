@@ -6,7 +6,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.StorageStatus;
-import io.lograft.metadata.access.AccessCheck;
+import io.lograft.metadata.access.AccessEntryValidator;
 import io.lograft.model.Problem;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,25 +32,25 @@ public record HealthReport(
         List<Operations.DamagedReplica> damaged) {
 
     /** Collects the report. Throws {@link LograftException} if no broker responds. */
-    public static HealthReport ask(Admin admin) {
+    public static HealthReport collect(Admin admin) {
         ClusterDescription cluster = admin.describeCluster();
-        Optional<QuorumDescription> quorum = ifAnswered(admin::describeQuorum);
-        boolean isHealthy = ClusterHealth.troubles(cluster, quorum, Map.of()).isEmpty();
+        Optional<QuorumDescription> quorum = tryQuery(admin::describeQuorum);
+        boolean isHealthy = ClusterHealth.findings(cluster, quorum, Map.of()).isEmpty();
         return new HealthReport(
                 cluster,
                 quorum,
-                isHealthy ? Map.of() : ifAnswered(admin.operations()::problems).orElse(Map.of()),
-                ifAnswered(admin.storage()::statusOfBrokers),
-                DamageFindings.ask(admin).damaged());
+                isHealthy ? Map.of() : tryQuery(admin.operations()::problems).orElse(Map.of()),
+                tryQuery(admin.storage()::statusOfBrokers),
+                DamagedReplicaFindings.fetch(admin).damaged());
     }
 
     /**
      * Runs a query, and returns empty if it fails for any reason but a denial. An unhealthy cluster may not serve every
      * query, and its description shows why.
      */
-    static <T> Optional<T> ifAnswered(Supplier<T> question) {
+    static <T> Optional<T> tryQuery(Supplier<T> query) {
         try {
-            return Optional.of(question.get());
+            return Optional.of(query.get());
         } catch (LograftException unknown) {
             if (unknown.code().isDenial()) {
                 throw unknown;
@@ -60,34 +60,34 @@ public record HealthReport(
     }
 
     /** Returns one sentence for each problem, with how long it has lasted. */
-    public List<String> troubles(Instant now) {
+    public List<String> findings(Instant now) {
         Map<Problem, Duration> ages = new EnumMap<>(Problem.class);
         since.forEach(
                 (problem, time) -> ages.put(problem, now.isAfter(time) ? Duration.between(time, now) : Duration.ZERO));
-        return withThoseOfBrokers(ClusterHealth.troubles(cluster, quorum, ages), now);
+        return withBrokerFindings(ClusterHealth.findings(cluster, quorum, ages), now);
     }
 
     /** Returns one sentence for each problem, without the durations from {@link #since}. */
-    public List<String> plainTroubles(Instant now) {
-        return withThoseOfBrokers(ClusterHealth.troubles(cluster, quorum, Map.of()), now);
+    public List<String> findingsWithoutAges(Instant now) {
+        return withBrokerFindings(ClusterHealth.findings(cluster, quorum, Map.of()), now);
     }
 
-    private List<String> withThoseOfBrokers(List<String> others, Instant now) {
-        List<String> troubles = new ArrayList<>(others);
-        new DamageFindings(damaged).trouble().ifPresent(troubles::add);
-        storage.ifPresent(status -> troubles.addAll(StorageFindings.troubles(status, now)));
-        return troubles;
+    private List<String> withBrokerFindings(List<String> others, Instant now) {
+        List<String> findings = new ArrayList<>(others);
+        new DamagedReplicaFindings(damaged).summary().ifPresent(findings::add);
+        storage.ifPresent(status -> findings.addAll(RemoteStorageFindings.ofCluster(status, now)));
+        return findings;
     }
 
     /** Warnings of coming problems, such as a certificate that expires soon or an ACL that can never match. */
     public static List<String> notes(Admin admin) {
         List<String> notes = new ArrayList<>();
-        ifAnswered(admin.access()::protection).orElse(List.of()).stream()
+        tryQuery(admin.access()::protection).orElse(List.of()).stream()
                 .filter(broker -> !broker.note().isEmpty())
                 .map(broker -> "broker " + broker.brokerId() + ": " + broker.note())
                 .forEach(notes::add);
-        List<String> unmatched =
-                AccessCheck.neverMatching(ifAnswered(admin.access()::entries).orElse(List.of()));
+        List<String> unmatched = AccessEntryValidator.neverMatching(
+                tryQuery(admin.access()::entries).orElse(List.of()));
         if (!unmatched.isEmpty()) {
             notes.add(unmatched.getFirst()
                     + (unmatched.size() == 1

@@ -55,7 +55,7 @@ final class PartitionFindings {
                 .forEach(findings::addMissing);
         partition.reassignment().ifPresent(findings::addMove);
         if (partition.lastUncleanEpoch() >= 0 && partition.lastUncleanEpoch() == partition.leaderEpoch()) {
-            findings.findings.add(Finding.passing(
+            findings.findings.add(Finding.withoutAdvice(
                     "has a leader that may lack acknowledged records, because an operator elected it uncleanly"));
         }
         return findings.findings;
@@ -94,7 +94,7 @@ final class PartitionFindings {
     private void addIfSick(int id) {
         String role = id == partition.leader() ? "is led by broker " : "has an in-sync replica at broker ";
         broker(id)
-                .flatMap(broker -> SicknessFindings.explain(role + id, broker))
+                .flatMap(broker -> SickBrokerFindings.explain(role + id, broker))
                 .ifPresent(findings::add);
     }
 
@@ -114,10 +114,10 @@ final class PartitionFindings {
             findings.add(new Finding(
                     replica + ", which has been fenced" + since + reason(state.get()), "start that broker"));
         } else if (state.get().isDraining()) {
-            findings.add(Finding.passing(replica + ", which is being stopped"));
+            findings.add(Finding.withoutAdvice(replica + ", which is being stopped"));
         } else {
             findings.add(broker(id)
-                    .flatMap(broker -> SicknessFindings.explain(replica, broker))
+                    .flatMap(broker -> SickBrokerFindings.explain(replica, broker))
                     .orElseGet(() -> behind(id, replica)));
         }
     }
@@ -138,9 +138,9 @@ final class PartitionFindings {
                     "see lograft broker log-dirs " + id + "; fix the disk, and restart the broker");
         }
         return missingRecords(id)
-                .map(records -> Finding.passing(
+                .map(records -> Finding.withoutAdvice(
                         replica + ", which is " + Amount.of(records, "record") + " behind and catches up"))
-                .orElseGet(() -> Finding.passing(replica + ", which has not caught up yet"));
+                .orElseGet(() -> Finding.withoutAdvice(replica + ", which has not caught up yet"));
     }
 
     private Optional<Long> missingRecords(int id) {
@@ -167,7 +167,7 @@ final class PartitionFindings {
                 + " MB are missing";
         findings.add(
                 move.throttleBytesPerSecond() == 0
-                        ? Finding.passing(what)
+                        ? Finding.withoutAdvice(what)
                         : new Finding(
                                 what + ", and " + megabytes(move.throttleBytesPerSecond())
                                         + " MB a second are allowed at most",

@@ -1,6 +1,6 @@
 package io.lograft.broker.report;
 
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
@@ -25,13 +25,13 @@ public final class QueueFindings {
     private QueueFindings(QueueDescription queue, long nowMs) {
         this.queue = queue;
         this.nowMs = nowMs;
-        this.name = TerminalText.shellWord(queue.name());
+        this.name = TerminalEscaper.shellWord(queue.name());
     }
 
     /** Returns the findings: first what blocks records now, and then earlier losses. */
     public static List<Finding> of(QueueDescription explained, long nowMs) {
         QueueFindings all = new QueueFindings(explained, nowMs);
-        all.obstacles();
+        all.blockedPartitions();
         all.stuckRecords();
         all.workers();
         all.uncounted();
@@ -40,52 +40,53 @@ public final class QueueFindings {
         return List.copyOf(all.findings);
     }
 
-    private void obstacles() {
-        Map<String, List<TopicPartition>> byObstacle = queue.partitions().stream()
+    private void blockedPartitions() {
+        Map<String, List<TopicPartition>> byReason = queue.partitions().stream()
                 .filter(progress -> !progress.obstacle().isEmpty())
                 .collect(Collectors.groupingBy(
                         QueueDescription.Progress::obstacle,
                         TreeMap::new,
                         Collectors.mapping(QueueDescription.Progress::partition, Collectors.toList())));
-        byObstacle.forEach((obstacle, partitions) -> findings.add(
-                new Finding("is held up in " + Amount.some(partitions) + ": " + obstacle, "", partitions)));
+        byReason.forEach((reason, partitions) ->
+                findings.add(new Finding("is held up in " + Amount.some(partitions) + ": " + reason, "", partitions)));
     }
 
     private void stuckRecords() {
-        QueueHoldup.worst(queue).stream()
-                .filter(holdup -> holdup.held().attempts() > 0 || isHeldLong(holdup.held()))
+        UnfinishedQueueRecord.worst(queue).stream()
+                .filter(blocked -> blocked.held().attempts() > 0 || isHeldLong(blocked.held()))
                 .limit(RECORDS_MAX)
-                .forEach(holdup -> findings.add(new Finding(what(holdup), next(holdup), List.of(holdup.partition()))));
+                .forEach(blocked ->
+                        findings.add(new Finding(what(blocked), next(blocked), List.of(blocked.partition()))));
     }
 
     private boolean isHeldLong(QueueDescription.Held held) {
         return held.cause().equals("LEASED") && nowMs - held.sinceMs() >= LATE_MS;
     }
 
-    private String what(QueueHoldup holdup) {
-        QueueDescription.Held held = holdup.held();
-        String place = "offset " + held.offset() + " of " + holdup.partition();
+    private String what(UnfinishedQueueRecord blocked) {
+        QueueDescription.Held held = blocked.held();
+        String location = "offset " + held.offset() + " of " + blocked.partition();
         String record = held.key()
-                .map(key -> "key " + Json.write(QueueWords.key(key)) + " (" + place + ")")
-                .orElse(place);
+                .map(key -> "key " + Json.write(QueueTextFormatter.key(key)) + " (" + location + ")")
+                .orElse(location);
         return (held.behind() > 0
                         ? "has " + Amount.of(held.behind(), "record") + " behind " + record
                         : "waits for " + record)
                 + ". "
                 + failures(held)
-                + TerminalText.escapeLine(holdup.stateSentence(nowMs));
+                + TerminalEscaper.escapeLine(blocked.stateSentence(nowMs));
     }
 
     private static String failures(QueueDescription.Held held) {
         if (held.attempts() == 0) {
             return "";
         }
-        String reason = held.reason().isEmpty() ? "" : " (" + TerminalText.escapeLine(held.reason()) + ")";
+        String reason = held.reason().isEmpty() ? "" : " (" + TerminalEscaper.escapeLine(held.reason()) + ")";
         return Amount.of(held.attempts(), "attempt") + " failed" + reason + ". ";
     }
 
-    private String next(QueueHoldup holdup) {
-        QueueDescription.Held held = holdup.held();
+    private String next(UnfinishedQueueRecord blocked) {
+        QueueDescription.Held held = blocked.held();
         if (isHeldLong(held)) {
             return "if that worker hangs, stop it, so that its records go to other workers";
         }
@@ -93,7 +94,7 @@ public final class QueueFindings {
                 ? ""
                 : "fix the cause, then end the pause: lograft queue retry " + name
                         + held.key()
-                                .flatMap(QueueWords::keyOption)
+                                .flatMap(QueueTextFormatter::keyOption)
                                 .map(option -> " " + option)
                                 .orElse("");
     }
@@ -150,7 +151,7 @@ public final class QueueFindings {
         if (dead > 0) {
             findings.add(new Finding(
                     "has given up on " + Amount.of(dead, "record") + " so far",
-                    QueueWords.deadLetterTopic(queue)
+                    QueueTextFormatter.deadLetterTopic(queue)
                             .map(topic -> "read the dead letters in " + topic
                                     + ", or offer them again: lograft queue redrive " + name)
                             .orElse("to keep such records from now on: lograft queue alter " + name
@@ -172,7 +173,7 @@ public final class QueueFindings {
     }
 
     private void deadLetterTopic() {
-        QueueWords.deadLetterTopic(queue)
+        QueueTextFormatter.deadLetterTopic(queue)
                 .filter(topic -> !queue.deadLetterTopicNeeds().isEmpty())
                 .ifPresent(topic -> findings.add(new Finding(
                         "has a dead-letter topic, " + topic + ", that keeps less than its topics do",

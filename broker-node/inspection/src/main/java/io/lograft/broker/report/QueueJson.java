@@ -86,7 +86,7 @@ public final class QueueJson {
                     queue.groupId(),
                     queue.memberCount(),
                     described.topics(),
-                    Optional.of(QueueWords.isOrdered(described)),
+                    Optional.of(QueueTextFormatter.isOrdered(described)),
                     counts(described.partitions()),
                     Optional.empty());
         } catch (LograftException failed) {
@@ -112,8 +112,8 @@ public final class QueueJson {
                 queue.state(),
                 queue.coordinator(),
                 queue.topics(),
-                QueueWords.isOrdered(queue),
-                QueueWords.deadLetterTopic(queue),
+                QueueTextFormatter.isOrdered(queue),
+                QueueTextFormatter.deadLetterTopic(queue),
                 queue.settings(),
                 counts(queue.partitions()),
                 queue.workers().stream().map(QueueJson::worker).toList());
@@ -135,13 +135,13 @@ public final class QueueJson {
     }
 
     public static QueuePartition partition(QueueDescription.Progress partition) {
-        Optional<Long> start = Absent.ifNegative(partition.startOffset());
+        Optional<Long> start = SentinelOptionals.ifNegative(partition.startOffset());
         return new QueuePartition(
                 partition.partition(),
                 start,
                 start.map(known -> partition.endOffset()),
                 counts(List.of(partition)),
-                Absent.ifEmpty(partition.obstacle()));
+                SentinelOptionals.ifEmpty(partition.obstacle()));
     }
 
     /**
@@ -178,20 +178,20 @@ public final class QueueJson {
         return all.stream().mapToLong(count).sum();
     }
 
-    public static HeldRecord holdup(QueueHoldup holdup) {
+    public static HeldRecord heldRecord(UnfinishedQueueRecord holdup) {
         QueueDescription.Held held = holdup.held();
         return new HeldRecord(
                 holdup.partition(),
                 held.offset(),
-                held.key().flatMap(QueueWords::text),
+                held.key().flatMap(QueueTextFormatter::text),
                 held.key().map(QueueJson::base64),
                 held.cause().toLowerCase(Locale.ROOT),
                 held.attempts(),
                 held.behind(),
-                Absent.ifEmpty(held.member()),
-                Absent.ifZero(held.sinceMs()),
-                Absent.ifZero(held.untilMs()),
-                Absent.ifEmpty(held.reason()));
+                SentinelOptionals.ifEmpty(held.member()),
+                SentinelOptionals.ifZero(held.sinceMs()),
+                SentinelOptionals.ifZero(held.untilMs()),
+                SentinelOptionals.ifEmpty(held.reason()));
     }
 
     static String base64(ByteBuffer key) {

@@ -21,7 +21,7 @@ class ConsoleAnswersTest {
         TypeScript types = new TypeScript();
         StringBuilder paths = new StringBuilder("/** By path below /api/. */\ninterface Answers {\n");
         new ConsoleApi()
-                .answers()
+                .responseTypes()
                 .forEach((path, type) -> paths.append("  \"" + path + "\": " + types.name(type) + ";\n"));
         String text = HEAD + paths + "}\n\n" + types.declarations();
 

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 
 class ConsoleAuditTest {
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
-    private final Visit visit = new Visit(
-            Query.parse("user=bob%0Afake&password=hush&key=hush&value=hush&headers=hush"),
+    private final ConsoleRequest request = new ConsoleRequest(
+            ConsoleQueryParameters.parse("user=bob%0Afake&password=hush&key=hush&value=hush&headers=hush"),
             access.caller("alice", ""),
             null,
             true);
 
     @Test
     void aChangeIsOneLineWithItsUserAndWithoutSecrets() {
-        ConsoleAudit.recording(visit, ConsoleApi.Done::new);
+        ConsoleAudit.recording(request, ConsoleApi.Done::new);
 
         assertThat(access.audited)
                 .singleElement()
@@ -37,7 +37,7 @@ class ConsoleAuditTest {
     }
 
     private void fail(ErrorCode code) {
-        assertThatThrownBy(() -> ConsoleAudit.recording(visit, () -> {
+        assertThatThrownBy(() -> ConsoleAudit.recording(request, () -> {
                     throw new LograftException(code, "no");
                 }))
                 .isInstanceOf(LograftException.class);

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FormsTest {
     @Test
     void aRecordHasTheBytesThatWereTyped() {
-        ProducerRecord record = TopicActions.record(
-                Query.parse("topic=t&key=00+fF&keyFormat=hex&valueFormat=null&headers=a=b=c%0A%0Aa=&partition=2"));
+        ProducerRecord record = ConsoleTopicActions.record(ConsoleQueryParameters.parse(
+                "topic=t&key=00+fF&keyFormat=hex&valueFormat=null&headers=a=b=c%0A%0Aa=&partition=2"));
 
         assertThat(record.key()).containsExactly(0, -1);
         assertThat(record.value()).isNull();
@@ -32,14 +32,15 @@ class FormsTest {
             topic=t&partition=-3              | partition is -3
             """)
     void aWrongRecordIsRefusedWithItsCause(String form, String cause) {
-        assertThatThrownBy(() -> TopicActions.record(Query.parse(form)))
+        assertThatThrownBy(() -> ConsoleTopicActions.record(ConsoleQueryParameters.parse(form)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(cause);
     }
 
     @Test
     void aCountDoesNotWrapAround() {
-        assertThatThrownBy(() -> Query.parse("partitions=4294967297").count("partitions", 0))
+        assertThatThrownBy(() ->
+                        ConsoleQueryParameters.parse("partitions=4294967297").count("partitions", 0))
                 .hasMessageContaining("partitions is 4294967297");
     }
 
@@ -47,14 +48,16 @@ class FormsTest {
     void anAclNeedsToSayWhetherItAllows() {
         String form = "principal=bob&operation=read&resource=topic:shop-*";
 
-        assertThat(AccessActions.rule(Query.parse(form + "&permission=deny")))
+        assertThat(ConsoleSecurityActions.rule(ConsoleQueryParameters.parse(form + "&permission=deny")))
                 .hasToString("deny User:bob to read topic:shop-*");
-        assertThatThrownBy(() -> AccessActions.rule(Query.parse(form))).hasMessageContaining("allow or deny");
+        assertThatThrownBy(() -> ConsoleSecurityActions.rule(ConsoleQueryParameters.parse(form)))
+                .hasMessageContaining("allow or deny");
     }
 
     @Test
     void aStarInAQuotaMeansEachUser() {
-        assertThat(AccessActions.quota(Query.parse("user=*&quota=producer_byte_rate&limit=5")))
+        assertThat(ConsoleSecurityActions.quota(
+                        ConsoleQueryParameters.parse("user=*&quota=producer_byte_rate&limit=5")))
                 .isEqualTo(new Quota(new Quota.Owner(Quota.Owner.EACH, ""), Quota.Kind.PRODUCER_BYTE_RATE, 5));
     }
 }

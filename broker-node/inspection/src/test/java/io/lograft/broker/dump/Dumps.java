@@ -24,15 +24,15 @@ final class Dumps {
     private Dumps() {}
 
     static Result verify(File path) throws IOException {
-        return run(path, DumpOptions::verifying);
+        return run(path, LogDumpOptions::verifying);
     }
 
-    static Result run(File path, UnaryOperator<DumpOptions> options) throws IOException {
+    static Result run(File path, UnaryOperator<LogDumpOptions> options) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         long problems;
         try (PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
             problems = LogDump.run(
-                    options.apply(DumpOptions.DEFAULTS.withPath(ReadOnlyFiles.absolute(path.getPath()))), out);
+                    options.apply(LogDumpOptions.DEFAULTS.withPath(ReadOnlyFiles.absolute(path.getPath()))), out);
         }
         return new Result(
                 problems, bytes.toString(StandardCharsets.UTF_8).lines().toList());

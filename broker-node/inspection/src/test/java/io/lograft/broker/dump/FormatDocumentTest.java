@@ -87,7 +87,7 @@ final class FormatDocumentTest {
         Path journal = root.toPath().resolve("1122334455667788.journal");
         Files.write(journal, hex(blocks("journal.md", "## Example").getFirst()));
 
-        Dumps.Result result = Dumps.run(journal.toFile(), DumpOptions::withRecords);
+        Dumps.Result result = Dumps.run(journal.toFile(), LogDumpOptions::withRecords);
 
         assertThat(result.kind("journal-block"))
                 .singleElement()

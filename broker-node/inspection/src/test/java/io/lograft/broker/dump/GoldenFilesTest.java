@@ -3,7 +3,7 @@ package io.lograft.broker.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.LogDirectory;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.NioFileStore;
 import java.io.File;
@@ -81,7 +81,7 @@ final class GoldenFilesTest {
         for (var name : opened.partitions().keySet()) {
             PartitionLog log = opened.openPartition(name, SampleDirectory.CONFIG, 2000);
             for (long offset = log.logStartOffset(); offset < log.logEndOffset(); ) {
-                var batches = (LogRead.Batches) log.read(offset, 1 << 20, Long.MAX_VALUE);
+                var batches = (LogReadResult.Batches) log.read(offset, 1 << 20, Long.MAX_VALUE);
                 records += batches.nextOffset() - offset;
                 offset = batches.nextOffset();
             }

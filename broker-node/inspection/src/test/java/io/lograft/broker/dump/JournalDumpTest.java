@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.state.SegmentInfo;
 import java.io.File;
 import java.io.IOException;
@@ -34,14 +34,16 @@ final class JournalDumpTest {
     void crashWithBatchesInTheJournal() throws IOException {
         SampleDirectory sample = SampleDirectory.open(root);
         sample.orders.reconfigure(LogConfig.DEFAULTS);
-        LogJournal journal = sample.directory.beginJournal(1 << 20).orElseThrow();
+        WriteAheadJournal journal = sample.directory.beginJournal(1 << 20).orElseThrow();
         sample.flush();
         sample.append(24);
         FlushRound marking = sample.orders.beginFlush(Optional.of(journal));
         marking.run();
         sample.orders.completeFlush(marking);
         SegmentInfo active = sample.orders.segments().getLast();
-        segment = root.toPath().resolve("orders-0").resolve(FileNames.offsetName(active.baseOffset(), FileNames.LOG));
+        segment = root.toPath()
+                .resolve("orders-0")
+                .resolve(LogFileNames.offsetName(active.baseOffset(), LogFileNames.LOG));
         forcedBytes = active.sizeBytes();
         for (int i = 0; i < ROUNDS; i++) {
             sample.append(25 + i, 20 + i);
@@ -58,7 +60,7 @@ final class JournalDumpTest {
 
     @Test
     void showsBlocksEntriesAndRecords() throws IOException {
-        Dumps.Result result = Dumps.run(journalFile.toFile(), DumpOptions::withRecords);
+        Dumps.Result result = Dumps.run(journalFile.toFile(), LogDumpOptions::withRecords);
 
         assertThat(result.problems()).isZero();
         assertThat(result.kind("journal-block")).hasSize(1 + ROUNDS);
@@ -70,7 +72,8 @@ final class JournalDumpTest {
 
     @Test
     void leaderEpochsAboveTheRecoveryPointNeedNotBeInTheirFile() throws IOException {
-        assertThat(Files.readString(segment.resolveSibling(FileNames.EPOCHS))).doesNotContain("\n20 ");
+        assertThat(Files.readString(segment.resolveSibling(LogFileNames.EPOCHS)))
+                .doesNotContain("\n20 ");
 
         assertThat(Dumps.verify(root).kind("problem")).isEmpty();
     }
@@ -93,7 +96,7 @@ final class JournalDumpTest {
 
         assertThat(Dumps.verify(root).kind("notice"))
                 .anyMatch(line -> line.contains("offsets " + journaled + " are only in the journal"));
-        assertThat(Dumps.run(segment.getParent().toFile(), DumpOptions::withRecords)
+        assertThat(Dumps.run(segment.getParent().toFile(), LogDumpOptions::withRecords)
                         .kind("notice"))
                 .anyMatch(line -> line.contains("offsets " + journaled + " are in the journal"));
     }

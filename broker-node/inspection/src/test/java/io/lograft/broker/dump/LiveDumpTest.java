@@ -99,7 +99,7 @@ final class LiveDumpTest {
                         }
                     }
                 })) {
-            LogDump.run(DumpOptions.DEFAULTS.withPath(segment.toString()), out);
+            LogDump.run(LogDumpOptions.DEFAULTS.withPath(segment.toString()), out);
         }
         assertThat(shown.get()).isBetween(2, batchCount / 2);
     }

@@ -3,8 +3,8 @@ package io.lograft.broker.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.queue.ScanRules;
-import io.lograft.broker.queue.partition.QueueHead;
+import io.lograft.broker.queue.QueueScanSettings;
+import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueHeadValue;
@@ -54,7 +54,8 @@ final class QueueDumpTest {
 
     @Test
     void decodesTopicsHeadsPagesAndTombstones() throws IOException {
-        QueueHead head = QueueHead.at(300, 4, new ScanRules(true, false, Isolation.COMMITTED, false));
+        QueueStateHeader head =
+                QueueStateHeader.at(300, 4, new QueueScanSettings(true, false, Isolation.COMMITTED, false));
         add(
                 QueueLogKey.newBuilder()
                         .setQueue("billing")

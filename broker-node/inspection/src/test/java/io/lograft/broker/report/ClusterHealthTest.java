@@ -109,7 +109,7 @@ class ClusterHealthTest {
     void saysHowLongATroubleHasLasted() {
         Map<Problem, Duration> ages = Map.of(Problem.OFFLINE, Duration.ofMinutes(7));
 
-        assertThat(ClusterHealth.troubles(cluster(2, 2, 2, NONE), Optional.empty(), ages))
+        assertThat(ClusterHealth.findings(cluster(2, 2, 2, NONE), Optional.empty(), ages))
                 .contains("2 partitions are offline for 7 min", "2 partitions are under-replicated");
     }
 
@@ -177,6 +177,6 @@ class ClusterHealthTest {
     }
 
     private static List<String> troubles(ClusterDescription cluster, Optional<QuorumDescription> quorum) {
-        return ClusterHealth.troubles(cluster, quorum, Map.of());
+        return ClusterHealth.findings(cluster, quorum, Map.of());
     }
 }

@@ -98,7 +98,7 @@ class QueueFindingsTest {
     @Test
     void aFailedKeyComesBeforeOneThatIsOnlyBusy() {
         QueueDescription queue = queue(ONE_WORKER, progress(0, 0, leased(100, 500), paused(new byte[1], 1)));
-        assertThat(QueueHoldup.worst(queue))
+        assertThat(UnfinishedQueueRecord.worst(queue))
                 .map(holdup -> holdup.held().offset())
                 .containsExactly(7L, 8L);
     }

@@ -1,7 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.io.LogFile;
-import io.lograft.broker.log.state.BatchFrames;
+import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchWalker;
 import java.io.IOException;
@@ -84,7 +84,7 @@ final class BatchScanner {
             return "the file ends within a batch header";
         }
         BatchHeader found = at.header();
-        String damage = BatchFrames.damageOf(found, at.magic(), expectedOffset, lastEpoch);
+        String damage = StoredBatchChecks.damageOf(found, at.magic(), expectedOffset, lastEpoch);
         if (damage == null && found.sizeBytes() > at.bytesLeft()) {
             damage = "a batch of " + found.sizeBytes() + " bytes reaches beyond the end of the file";
         }

@@ -9,4 +9,4 @@ import java.util.List;
  *
  * @param aborted the transactions that overlap the offsets read, in the order of their markers
  */
-public record CommittedRead(LogRead read, List<AbortedTransaction> aborted) {}
+public record CommittedRead(LogReadResult read, List<AbortedTransaction> aborted) {}

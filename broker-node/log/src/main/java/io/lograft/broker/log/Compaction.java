@@ -2,14 +2,14 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.compact.BatchCleaner;
-import io.lograft.broker.log.compact.CleanedTransactions;
 import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.CompactionSegmentGrouper;
+import io.lograft.broker.log.compact.CompactionSegmentInfo;
+import io.lograft.broker.log.compact.CompactionTransactionState;
 import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
-import io.lograft.broker.log.compact.SegmentGroups;
-import io.lograft.broker.log.compact.SegmentShape;
+import io.lograft.broker.log.config.BatchRewriteLimit;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.config.RewriteLimit;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
@@ -34,7 +34,7 @@ public final class Compaction {
      * @param mapBytesMax size of the map of offsets at most
      * @param bufferBytes size of the write buffer
      */
-    public record Means(long mapBytesMax, int bufferBytes, Host host, KeyHasher hasher) {}
+    public record Context(long mapBytesMax, int bufferBytes, Host host, KeyHasher hasher) {}
 
     /** Throttles a compaction, and connects it with the partition's loop. */
     public interface Host {
@@ -42,7 +42,7 @@ public final class Compaction {
          * Counts bytes read or written, and sleeps as the rate limit requires. Returns false if the compaction must be
          * aborted.
          */
-        boolean moved(long bytes);
+        boolean throttle(long bytes);
 
         /**
          * Asks for room on the disk before these bytes are written.
@@ -74,7 +74,7 @@ public final class Compaction {
 
     /** A closed segment, and its view from when the compaction began. */
     record Source(Segment segment, SegmentView view) {
-        SegmentShape shape() {
+        CompactionSegmentInfo shape() {
             return shapeOf(view);
         }
     }
@@ -85,7 +85,7 @@ public final class Compaction {
             LogConfig config,
             List<Source> sources,
             CompactionPolicy.Plan plan,
-            CleanedTransactions transactions,
+            CompactionTransactionState transactions,
             long nowMs) {
 
         /** Returns the delete horizon for tombstones that are compacted for the first time. */
@@ -129,7 +129,7 @@ public final class Compaction {
          * Renames the files into the log. Once the first rename is durable, {@link PartitionFiles#deleteLeftovers}
          * finishes the swap after any crash.
          */
-        Segment takePlace(long nowMs) throws IOException {
+        Segment swapIn(long nowMs) throws IOException {
             long base = old.getFirst().baseOffset();
             String swap = files.swapPath(base, old.getLast().nextOffset());
             files.store().rename(written.log().path(), swap);
@@ -145,19 +145,19 @@ public final class Compaction {
     }
 
     private final Input input;
-    private final Means means;
+    private final Context context;
     private boolean keepsTombstones;
     private final Host host;
     private final KeyHasher hasher;
     private long bytesRead;
     private long bytesWritten;
-    private boolean isGivenUp;
+    private boolean isAborted;
 
-    Compaction(Input input, Means means) {
+    Compaction(Input input, Context context) {
         this.input = input;
-        this.means = means;
-        this.host = means.host();
-        this.hasher = means.hasher();
+        this.context = context;
+        this.host = context.host();
+        this.hasher = context.hasher();
     }
 
     /** The closed segments up to an offset. */
@@ -169,8 +169,8 @@ public final class Compaction {
         return sources;
     }
 
-    static SegmentShape shapeOf(SegmentView view) {
-        return new SegmentShape(
+    static CompactionSegmentInfo shapeOf(SegmentView view) {
+        return new CompactionSegmentInfo(
                 view.baseOffset(), view.nextOffset(), view.sizeBytes(), view.maxTimestampMs(), view.firstAppendMs());
     }
 
@@ -205,9 +205,9 @@ public final class Compaction {
      */
     public Result run() throws IOException {
         long dirtyOffsets = input.plan().end() - input.plan().dirtyFrom();
-        OffsetMap newest = new OffsetMap(Math.min(means.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
+        OffsetMap newest = new OffsetMap(Math.min(context.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
         long end = mapKeys(newest);
-        BatchCleaner cleaner = new BatchCleaner(new BatchCleaner.Terms(
+        BatchCleaner cleaner = new BatchCleaner(new BatchCleaner.Inputs(
                 newest,
                 end,
                 input.transactions(),
@@ -218,17 +218,17 @@ public final class Compaction {
                 .filter(source -> source.view().baseOffset() < end)
                 .toList();
         int from = 0;
-        for (List<SegmentShape> group : SegmentGroups.of(
+        for (List<CompactionSegmentInfo> group : CompactionSegmentGrouper.of(
                 concerned.stream().map(Source::shape).toList(), input.config().segmentBytes())) {
             List<Source> sources = concerned.subList(from, from + group.size());
             from += group.size();
-            if (isGivenUp || !rewrite(sources, cleaner)) {
-                isGivenUp = true;
+            if (isAborted || !rewrite(sources, cleaner)) {
+                isAborted = true;
                 break;
             }
         }
         return new Result(
-                !isGivenUp,
+                !isAborted,
                 end,
                 cleaner.nextHorizonMs(),
                 bytesRead,
@@ -250,7 +250,7 @@ public final class Compaction {
             long position = scanner.position();
             scanner = new BatchScanner(
                     source.view().log(), position, source.view().sizeBytes(), -1);
-            while (!isGivenUp && scanner.nextVerified()) {
+            while (!isAborted && scanner.nextVerified()) {
                 long full = mapKeys(newest, scanner.header(), scanner.bytes(), from);
                 if (full >= 0) {
                     return full;
@@ -272,7 +272,8 @@ public final class Compaction {
                 || input.transactions().isAborted(header)) {
             return -1;
         }
-        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RewriteLimit.DECOMPRESSED_BYTES_MAX);
+        RecordCursor records =
+                RecordBatch.at(bytes, bytes.position()).records(BatchRewriteLimit.DECOMPRESSED_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (record.offset() >= from && record.hasKey()) {
@@ -298,7 +299,7 @@ public final class Compaction {
             }
             cleaner.endGap(writer);
             writer.finish();
-            if (isGivenUp) {
+            if (isAborted) {
                 return false;
             }
             boolean isSame = sources.size() == 1
@@ -320,9 +321,9 @@ public final class Compaction {
 
     private void copy(SegmentView view, BatchCleaner cleaner, Writer writer) throws IOException {
         BatchScanner scanner = new BatchScanner(view.log(), 0, view.sizeBytes(), view.baseOffset());
-        while (!isGivenUp && scanner.nextVerified()) {
+        while (!isAborted && scanner.nextVerified()) {
             ByteBuffer bytes = scanner.bytes();
-            cleaner.take(scanner.header(), bytes, writer);
+            cleaner.clean(scanner.header(), bytes, writer);
             read(scanner.header().sizeBytes());
         }
         if (scanner.damage() != null) {
@@ -332,14 +333,14 @@ public final class Compaction {
 
     private void read(int bytes) {
         bytesRead += bytes;
-        isGivenUp |= !host.moved(bytes);
+        isAborted |= !host.throttle(bytes);
     }
 
     /** Collects batches and appends them to the new segment. */
     private final class Writer implements BatchCleaner.Sink<IOException> {
         private final Segment segment;
         private final List<BatchHeader> headers = new ArrayList<>();
-        private ByteBuffer buffer = ByteBuffer.allocate(means.bufferBytes());
+        private ByteBuffer buffer = ByteBuffer.allocate(context.bufferBytes());
 
         Writer(Segment segment) {
             this.segment = segment;
@@ -365,10 +366,10 @@ public final class Compaction {
             }
             host.takeRoom(buffer.remaining());
             bytesWritten += buffer.remaining();
-            isGivenUp |= !host.moved(buffer.remaining());
+            isAborted |= !host.throttle(buffer.remaining());
             segment.write(buffer, input.nowMs());
             for (BatchHeader header : headers) {
-                segment.note(header, input.config().indexIntervalBytes());
+                segment.recordBatch(header, input.config().indexIntervalBytes());
             }
             segment.indexes().spill();
             headers.clear();

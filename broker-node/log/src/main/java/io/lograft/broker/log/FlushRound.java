@@ -39,19 +39,22 @@ public final class FlushRound {
             EpochHistory epochs,
             long names,
             long namesBefore,
-            JournalLink.Change marks) {}
+            PartitionJournalLink.Change marks) {}
 
     private final PartitionFiles directory;
     private final Work work;
     /** The page cache to free after the round; null for none. */
-    private final FollowerCache.Eviction eviction;
+    private final FollowerPageCacheEvictor.Eviction eviction;
 
     private final Optional<JournalWrite> journalWrite;
     private boolean hasMarked;
     private boolean hasRun;
 
     FlushRound(
-            PartitionFiles directory, Work work, Optional<JournalWrite> journalWrite, FollowerCache.Eviction eviction) {
+            PartitionFiles directory,
+            Work work,
+            Optional<JournalWrite> journalWrite,
+            FollowerPageCacheEvictor.Eviction eviction) {
         this.journalWrite = journalWrite;
         this.eviction = eviction;
         this.directory = directory;

@@ -5,7 +5,7 @@ import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.journal.JournalEntry;
-import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,14 +17,14 @@ import java.util.Optional;
  */
 final class JournalReplay {
     private final PartitionFiles files;
-    private final List<JournalMark> marks;
+    private final List<JournaledSegmentMark> marks;
     private long endOffset;
     /** From here on the log may lack batches that a damaged block had, even below its recovery point. */
     private long doubtfulFrom = Long.MAX_VALUE;
 
     private JournalReplay(PartitionFiles files) throws IOException {
         this.files = files;
-        this.marks = JournalMark.among(files.store().list(files.directory()));
+        this.marks = JournaledSegmentMark.among(files.store().list(files.directory()));
     }
 
     /**
@@ -34,7 +34,7 @@ final class JournalReplay {
      */
     static JournalReplay run(PartitionFiles files, DirectoryJournals journals) throws IOException {
         JournalReplay replay = new JournalReplay(files);
-        for (JournalMark mark : replay.marks) {
+        for (JournaledSegmentMark mark : replay.marks) {
             replay.replay(mark, journals);
             replay.requireKnownEnd(mark, journals);
         }
@@ -44,13 +44,13 @@ final class JournalReplay {
     /** Replays the entries that are left, for a log whose loss is accepted. */
     static JournalReplay salvage(PartitionFiles files, DirectoryJournals journals) throws IOException {
         JournalReplay replay = new JournalReplay(files);
-        for (JournalMark mark : replay.marks) {
+        for (JournaledSegmentMark mark : replay.marks) {
             replay.replay(mark, journals);
         }
         return replay;
     }
 
-    private void requireKnownEnd(JournalMark mark, DirectoryJournals journals) throws IOException {
+    private void requireKnownEnd(JournaledSegmentMark mark, DirectoryJournals journals) throws IOException {
         Optional<String> damage = journals.damageOf(mark);
         if (damage.isPresent()) {
             throw new CorruptLogException(
@@ -61,7 +61,7 @@ final class JournalReplay {
         }
     }
 
-    private void replay(JournalMark mark, DirectoryJournals journals) throws IOException {
+    private void replay(JournaledSegmentMark mark, DirectoryJournals journals) throws IOException {
         journals.missingEndOf(mark).ifPresent(end -> {
             endOffset = Math.max(endOffset, end);
             doubtfulFrom = Math.min(doubtfulFrom, mark.segmentBase());
@@ -110,19 +110,19 @@ final class JournalReplay {
      * Adds the replay's results to the checkpoints. A log with a mark was not closed cleanly, even if its directory is
      * marked clean.
      */
-    LogRecovery.Known addTo(LogRecovery.Known known) {
-        return new LogRecovery.Known(
-                known.isClean() && marks.isEmpty(),
-                known.recoveryPoint(),
-                known.highWatermark(),
-                known.logStartOffset(),
+    LogRecovery.Checkpoints addTo(LogRecovery.Checkpoints checkpoints) {
+        return new LogRecovery.Checkpoints(
+                checkpoints.isClean() && marks.isEmpty(),
+                checkpoints.recoveryPoint(),
+                checkpoints.highWatermark(),
+                checkpoints.logStartOffset(),
                 endOffset,
                 doubtfulFrom);
     }
 
     /** Deletes the marks once the log is recovered and no longer depends on a journal. */
     void finish() throws IOException {
-        for (JournalMark mark : marks) {
+        for (JournaledSegmentMark mark : marks) {
             files.deleteMark(mark);
         }
         if (!marks.isEmpty()) {

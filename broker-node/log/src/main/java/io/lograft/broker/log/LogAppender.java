@@ -3,9 +3,9 @@ package io.lograft.broker.log;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.state.BatchFrames;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
@@ -19,18 +19,18 @@ import java.util.List;
 final class LogAppender {
 
     private final TopicPartition name;
-    private final LogContents contents;
+    private final PartitionLogState contents;
     private final PartitionFiles files;
-    private final LogStart start;
-    private final FlushLedger ledger;
+    private final LogStartOffsetTracker start;
+    private final LogFlushTracker ledger;
     private boolean hasFollowerReaders;
 
-    LogAppender(TopicPartition name, LogContents contents) {
+    LogAppender(TopicPartition name, PartitionLogState contents) {
         this.name = name;
         this.contents = contents;
         this.files = contents.files();
         this.start = contents.start();
-        this.ledger = contents.ledger();
+        this.ledger = contents.flushTracker();
     }
 
     AppendResult.Appended appendAsLeader(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
@@ -52,8 +52,8 @@ final class LogAppender {
         makeRoomFor(size, placed.lastOffset(), nowMs);
         RecordBatch.at(batch, batch.position()).assign(placed.baseOffset(), leaderEpoch);
         contents.active().write(batch.duplicate(), nowMs);
-        contents.note(placed, batch, batch.position(), nowMs);
-        contents.tail().append(new Tail.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
+        contents.recordBatch(placed, batch, batch.position(), nowMs);
+        contents.tail().append(new LogTailCache.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
         contents.publish();
         return AppendResult.Appended.of(List.of(placed), size);
     }
@@ -64,7 +64,7 @@ final class LogAppender {
 
     AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
         List<BatchHeader> headers = new ArrayList<>();
-        String damage = BatchFrames.readAll(
+        String damage = StoredBatchChecks.readAll(
                 batches, contents.active().nextOffset(), contents.epochs().lastEpoch(), headers);
         if (damage != null && startsWithinFirst(batches)) {
             return appendAroundStart(batches, nowMs);
@@ -77,11 +77,11 @@ final class LogAppender {
             makeRoomFor(left.getFirst().sizeBytes(), left.getFirst().lastOffset(), nowMs);
             int room = contents.config().segmentBytes() - contents.active().sizeBytes();
             List<BatchHeader> run =
-                    BatchFrames.firstThatFit(left, room, contents.active().baseOffset());
-            int size = BatchFrames.sizeBytes(run);
+                    StoredBatchChecks.firstThatFit(left, room, contents.active().baseOffset());
+            int size = StoredBatchChecks.sizeBytes(run);
             contents.active().write(batches.slice(at, size), nowMs);
             for (BatchHeader header : run) {
-                contents.note(header, batches, at, nowMs);
+                contents.recordBatch(header, batches, at, nowMs);
                 if (hasFollowerReaders) {
                     keepCopy(header, batches.slice(at, header.sizeBytes()), nowMs);
                 }
@@ -99,7 +99,7 @@ final class LogAppender {
     /** Adds a copy of the batch to the tail cache, because the memory of a leader's message is reused. */
     private void keepCopy(BatchHeader header, ByteBuffer batch, long nowMs) {
         ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch).flip();
-        contents.tail().append(new Tail.Entry(header.baseOffset(), header.nextOffset(), copy, nowMs));
+        contents.tail().append(new LogTailCache.Entry(header.baseOffset(), header.nextOffset(), copy, nowMs));
     }
 
     private void releaseMemory() {
@@ -113,7 +113,7 @@ final class LogAppender {
 
     private void makeRoomFor(int size, long lastOffset, long nowMs) throws IOException {
         Segment active = contents.active();
-        active.cutRemainsOfFailure();
+        active.truncateFailedWrite();
         active.indexes().spill();
         if (!active.hasRoomFor(size, lastOffset, contents.config().segmentBytes())
                 || active.isOlderThan(contents.config().rollAgeMs(), nowMs)) {
@@ -127,7 +127,7 @@ final class LogAppender {
         LogView log = contents.view();
         return log.sizeBytes() == 0
                 && log.logStartOffset() == log.logEndOffset()
-                && BatchFrames.isFirstAround(batches, log.logStartOffset());
+                && StoredBatchChecks.isFirstAround(batches, log.logStartOffset());
     }
 
     /**
@@ -138,7 +138,8 @@ final class LogAppender {
         int at = batches.position();
         List<BatchHeader> headers = new ArrayList<>();
         long base = BatchHeader.read(batches, at).baseOffset();
-        String damage = BatchFrames.readAll(batches, base, contents.epochs().lastEpoch(), headers);
+        String damage =
+                StoredBatchChecks.readAll(batches, base, contents.epochs().lastEpoch(), headers);
         if (damage != null) {
             return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, name + ": " + damage);
         }
@@ -147,7 +148,7 @@ final class LogAppender {
         Segment written = writeAside(first, batches.slice(at, first.sizeBytes()), nowMs);
         EpochHistory epoch =
                 EpochHistory.EMPTY.appended(first.leaderEpoch(), base).startingAt(start.offset(), first.nextOffset());
-        contents.startWithin(place(written, nowMs), epoch, first, nowMs);
+        contents.startWithin(swapIn(written, nowMs), epoch, first, nowMs);
         if (headers.size() > 1) {
             int rest = at + first.sizeBytes();
             appendAsFollower(batches.slice(rest, batches.limit() - rest), nowMs);
@@ -163,7 +164,7 @@ final class LogAppender {
         boolean isWritten = false;
         try {
             written.write(batch, nowMs);
-            written.note(header, contents.config().indexIntervalBytes());
+            written.recordBatch(header, contents.config().indexIntervalBytes());
             written.seal();
             written.files().force();
             written.close();
@@ -179,7 +180,7 @@ final class LogAppender {
     }
 
     /** Puts the segment in the place of the empty one that begins at the log start. */
-    private Segment place(Segment written, long nowMs) throws IOException {
+    private Segment swapIn(Segment written, long nowMs) throws IOException {
         long base = written.baseOffset();
         try {
             files.store().syncDirectory(files.directory());

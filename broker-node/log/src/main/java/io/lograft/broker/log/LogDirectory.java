@@ -2,13 +2,13 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.DeletedTrees;
+import io.lograft.broker.log.io.AtomicFileIo;
+import io.lograft.broker.log.io.DeferredDirectoryDeleter;
+import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.io.FittedName;
-import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.log.journal.DirectoryJournals;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -84,9 +84,9 @@ public final class LogDirectory implements AutoCloseable {
     private final String cacheId;
 
     private final LastStop lastStop;
-    private final OffsetTable recoveryPoints;
-    private final OffsetTable highWatermarks;
-    private final OffsetTable logStarts;
+    private final OffsetCheckpointFile recoveryPoints;
+    private final OffsetCheckpointFile highWatermarks;
+    private final OffsetCheckpointFile logStarts;
     private final DirectoryJournals journals;
     private final Set<TopicPartition> repaired = new TreeSet<>();
     private Optional<Identity> identity;
@@ -99,19 +99,21 @@ public final class LogDirectory implements AutoCloseable {
         this.bootId = bootId;
         this.cacheId = mountId.isEmpty() ? bootId : bootId + "/" + mountId;
         this.journals = new DirectoryJournals(store);
-        if (!bootId.isEmpty() && bootId.equals(WholeFile.readText(store, FAILED_BOOT_ID))) {
+        if (!bootId.isEmpty() && bootId.equals(AtomicFileIo.readText(store, FAILED_BOOT_ID))) {
             throw new IOException(store + ": an fsync failed since the machine was started; it is not to be trusted"
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
         }
-        this.identity = IdentityFile.read(store);
-        String recorded = WholeFile.readText(store, BOOT_ID);
+        this.identity = MetaPropertiesFile.read(store);
+        String recorded = AtomicFileIo.readText(store, BOOT_ID);
         // Versions before 0.5.0 have recorded the boot alone.
         this.lastStop = new LastStop(
                 store.exists(CLEAN), !bootId.isEmpty() && (recorded.equals(cacheId) || recorded.equals(bootId)));
-        this.recoveryPoints = OffsetTable.read(store, RECOVERY_POINTS);
-        this.highWatermarks = OffsetTable.read(store, HIGH_WATERMARKS);
-        this.logStarts = OffsetTable.read(store, LOG_STARTS);
-        WholeFile.readText(store, REPAIRED).lines().forEach(line -> parse(line).ifPresent(repaired::add));
+        this.recoveryPoints = OffsetCheckpointFile.read(store, RECOVERY_POINTS);
+        this.highWatermarks = OffsetCheckpointFile.read(store, HIGH_WATERMARKS);
+        this.logStarts = OffsetCheckpointFile.read(store, LOG_STARTS);
+        AtomicFileIo.readText(store, REPAIRED)
+                .lines()
+                .forEach(line -> parse(line).ifPresent(repaired::add));
     }
 
     /**
@@ -155,7 +157,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Records the identity durably: the first time, and when the broker's epoch is new. */
     public void recordIdentity(Identity newIdentity) throws IOException {
-        IdentityFile.write(store, newIdentity);
+        MetaPropertiesFile.write(store, newIdentity);
         identity = Optional.of(newIdentity);
     }
 
@@ -167,7 +169,7 @@ public final class LogDirectory implements AutoCloseable {
     public void beginWriting() throws IOException {
         isLossKnown = identity.isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
         if (isLossKnown) {
-            WholeFile.replaceText(store, BOOT_ID, cacheId);
+            AtomicFileIo.replaceText(store, BOOT_ID, cacheId);
         }
         store.delete(CLEAN);
         for (String name : store.list("")) {
@@ -187,7 +189,7 @@ public final class LogDirectory implements AutoCloseable {
             store.syncDirectory("");
         }
         if (!isLossKnown) {
-            WholeFile.replaceText(store, BOOT_ID, cacheId);
+            AtomicFileIo.replaceText(store, BOOT_ID, cacheId);
             isLossKnown = true;
         }
     }
@@ -197,12 +199,12 @@ public final class LogDirectory implements AutoCloseable {
      *
      * @param topics their topic ids
      * @param damaged those whose topic id file is missing or damaged; these are lost
-     * @param shut those that cannot be read, with the cause; their files may be intact
+     * @param unreadable those that cannot be read, with the cause; their files may be intact
      */
     public record Inventory(
             SequencedMap<TopicPartition, TopicId> topics,
             List<TopicPartition> damaged,
-            SequencedMap<TopicPartition, IOException> shut) {}
+            SequencedMap<TopicPartition, IOException> unreadable) {}
 
     /** Scans all partition directories. */
     public Inventory inventory() throws IOException {
@@ -217,7 +219,7 @@ public final class LogDirectory implements AutoCloseable {
                 if (DiskFault.of(failed) != DiskFault.FILE) {
                     throw failed;
                 }
-                found.shut().put(name, failed);
+                found.unreadable().put(name, failed);
             }
         }
         return found;
@@ -271,7 +273,7 @@ public final class LogDirectory implements AutoCloseable {
 
         JournalReplay replay = JournalReplay.run(files, journals);
         PartitionLog log = new PartitionLog(
-                name, files, config, LogRecovery.open(files, config, replay.addTo(known(name)), nowMs));
+                name, files, config, LogRecovery.open(files, config, replay.addTo(checkpointsOf(name)), nowMs));
         try {
             replay.finish();
         } catch (IOException failed) {
@@ -281,8 +283,8 @@ public final class LogDirectory implements AutoCloseable {
         return log;
     }
 
-    private LogRecovery.Known known(TopicPartition name) {
-        return new LogRecovery.Known(
+    private LogRecovery.Checkpoints checkpointsOf(TopicPartition name) {
+        return new LogRecovery.Checkpoints(
                 lastStop.isClean(),
                 recoveryPoints.offset(name),
                 highWatermarks.offset(name),
@@ -303,13 +305,18 @@ public final class LogDirectory implements AutoCloseable {
             // The loss is recorded first, or the next startup would treat the shortened log as complete.
             repaired.add(name);
             store.delete(CLEAN);
-            WholeFile.replaceText(
+            AtomicFileIo.replaceText(
                     store,
                     REPAIRED,
                     repaired.stream().map(TopicPartition::toString).collect(Collectors.joining("\n")));
             PartitionFiles files = new PartitionFiles(store, name.toString());
             return Optional.of(LogRepair.run(
-                    name, files, JournalReplay.salvage(files, journals), known(name), damage.getMessage(), nowMs));
+                    name,
+                    files,
+                    JournalReplay.salvage(files, journals),
+                    checkpointsOf(name),
+                    damage.getMessage(),
+                    nowMs));
         }
     }
 
@@ -326,7 +333,8 @@ public final class LogDirectory implements AutoCloseable {
             throws IOException {
         Check.that(!store.exists(name.toString()), name + " exists in " + store);
         // The topic id keeps the name unique among logs with the same prefix that are created concurrently.
-        String unfinished = FittedName.of(name.topic(), "-" + name.partition() + "." + topicId + NEW_SUFFIX);
+        String unfinished =
+                DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + "." + topicId + NEW_SUFFIX);
         if (store.exists(unfinished)) {
             deleteTree(unfinished);
         }
@@ -348,7 +356,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /** See {@link DirectoryJournals#begin}. */
-    public Optional<LogJournal> beginJournal(int sizeBytesMax) throws IOException {
+    public Optional<WriteAheadJournal> beginJournal(int sizeBytesMax) throws IOException {
         return journals.begin(sizeBytesMax);
     }
 
@@ -369,8 +377,8 @@ public final class LogDirectory implements AutoCloseable {
     private List<String> partitionDirectories() throws IOException {
         List<String> all = new ArrayList<>();
         names().forEach(name -> all.add(name.toString()));
-        all.addAll(new DamagedLogs(store).list().keySet());
-        all.addAll(new KeptLogs(store).list());
+        all.addAll(new DamagedLogStore(store).list().keySet());
+        all.addAll(new TruncatedLogArchive(store).list());
         return all;
     }
 
@@ -410,10 +418,12 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Removes a closed or abandoned log durably. Deleting its files may take long, and is left to {@link DeletedTrees}.
+     * Removes a closed or abandoned log durably. Deleting its files may take long, and is left to
+     * {@link DeferredDirectoryDeleter}.
      */
     public void deletePartition(TopicPartition name, TopicId topicId) throws IOException {
-        new DeletedTrees(store).giveAway(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
+        new DeferredDirectoryDeleter(store)
+                .markForDeletion(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
         forgetCheckpoints(name);
     }
 
@@ -456,20 +466,21 @@ public final class LogDirectory implements AutoCloseable {
         return new TopicPartition(id.topic() + "~future", id.partition());
     }
 
-    /** As {@link #deletePartition}, but the files are left to {@link DamagedLogs}. */
+    /** As {@link #deletePartition}, but the files are left to {@link DamagedLogStore}. */
     public void setAside(TopicPartition name, TopicId topicId) throws IOException {
         journals.keepFor(name.toString());
-        new DamagedLogs(store).add(name, topicId);
+        new DamagedLogStore(store).add(name, topicId);
         forgetCheckpoints(name);
     }
 
     /**
-     * Moves the {@link DamagedLogs} of a partition to the {@link KeptLogs}, if they are older than an unclean election.
-     * Returns their new names.
+     * Moves the {@link DamagedLogStore} of a partition to the {@link TruncatedLogArchive}, if they are older than an
+     * unclean election. Returns their new names.
      */
     public List<String> keepDamaged(TopicPartition name, TopicId topicId, int uncleanEpoch) throws IOException {
         List<String> kept = new ArrayList<>();
-        for (Map.Entry<String, PartitionId> log : new DamagedLogs(store).list().entrySet()) {
+        for (Map.Entry<String, PartitionId> log :
+                new DamagedLogStore(store).list().entrySet()) {
             if (log.getValue().equals(new PartitionId(topicId, name.partition()))
                     && new PartitionFiles(store, log.getKey())
                                     .readEpochs()
@@ -477,7 +488,7 @@ public final class LogDirectory implements AutoCloseable {
                                     .lastEpoch()
                             < uncleanEpoch) {
                 journals.keepFor(log.getKey());
-                kept.add(new KeptLogs(store).adopt(log.getKey(), name, topicId));
+                kept.add(new TruncatedLogArchive(store).adopt(log.getKey(), name, topicId));
             }
         }
         return kept;
@@ -518,7 +529,7 @@ public final class LogDirectory implements AutoCloseable {
     public void markFailed() {
         hasFailed = true;
         try {
-            WholeFile.replaceText(store, FAILED_BOOT_ID, bootId);
+            AtomicFileIo.replaceText(store, FAILED_BOOT_ID, bootId);
         } catch (IOException alsoFails) {
             // The disk accepts no writes, so the missing clean-shutdown marker has to suffice.
             return;
@@ -533,7 +544,7 @@ public final class LogDirectory implements AutoCloseable {
         Check.that(!hasFailed, store + " has failed and cannot be closed cleanly");
         journals.closeCleanly(partitionDirectories());
         if (isLossKnown) {
-            WholeFile.replaceText(store, CLEAN, bootId);
+            AtomicFileIo.replaceText(store, CLEAN, bootId);
         }
         lock.close();
     }

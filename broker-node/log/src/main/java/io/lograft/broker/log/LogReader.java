@@ -1,9 +1,9 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.log.cache.BatchRun;
+import io.lograft.broker.log.cache.CachedBatchRange;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.io.LogFile;
-import io.lograft.broker.log.state.BatchFrames;
+import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,69 +54,70 @@ final class LogReader {
         }
     }
 
-    static LogRead read(LogView view, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+    static LogReadResult read(
+            LogView view, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
-            return new LogRead.OutOfRange(view.logStartOffset(), view.logEndOffset());
+            return new LogReadResult.OutOfRange(view.logStartOffset(), view.logEndOffset());
         }
         long end = Math.min(endOffsetExclusive, view.logEndOffset());
         if (offset >= end) {
-            return new LogRead.Batches(List.of(), offset, 0);
+            return new LogReadResult.Batches(List.of(), offset, 0);
         }
-        LogRead.Batches fromTail = readTail(view.tail(), offset, limit.bytesMax(), end);
-        LogRead.Batches read = fromTail != null ? fromTail : readSegment(view, offset, limit, end, memory);
+        LogReadResult.Batches fromTail = readTail(view.tail(), offset, limit.bytesMax(), end);
+        LogReadResult.Batches read = fromTail != null ? fromTail : readSegment(view, offset, limit, end, memory);
         boolean isTooLarge = read.sizeBytes() > Math.max(limit.bytesMax(), limit.firstBatchBytesMax());
-        return isTooLarge ? new LogRead.Batches(List.of(), offset, 0) : read;
+        return isTooLarge ? new LogReadResult.Batches(List.of(), offset, 0) : read;
     }
 
-    static Optional<LogRead.Batches> readFromMemory(LogView view, long offset, int maxBytes) {
+    static Optional<LogReadResult.Batches> readFromMemory(LogView view, long offset, int maxBytes) {
         return Optional.ofNullable(readTail(view.tail(), offset, maxBytes, view.logEndOffset()));
     }
 
     /** Null if the offset is not in memory. */
-    private static LogRead.Batches readTail(Tail.View tail, long offset, int maxBytes, long end) {
+    private static LogReadResult.Batches readTail(LogTailCache.View tail, long offset, int maxBytes, long end) {
         int index = tail.find(offset);
-        Tail.Entry entry = index < 0 ? null : tail.at(index);
+        LogTailCache.Entry entry = index < 0 ? null : tail.at(index);
         if (entry == null) {
             return null;
         }
-        BatchGathering answer = new BatchGathering(offset, maxBytes, end);
-        while (entry != null && answer.wantsMore() && answer.take(entry.bytes(), entry.nextOffset())) {
+        LogReadCollector collector = new LogReadCollector(offset, maxBytes, end);
+        while (entry != null && collector.wantsMore() && collector.take(entry.bytes(), entry.nextOffset())) {
             entry = tail.at(++index);
         }
-        return answer.batches();
+        return collector.batches();
     }
 
     /** Reads from a segment, using the ranges that other readers have cached and loading the rest. */
-    private static LogRead.Batches readSegment(
+    private static LogReadResult.Batches readSegment(
             LogView view, long offset, ReadLimit limit, long end, ReadCache.Loan memory) throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));
         FileVersion origin = new FileVersion(segment.log(), view.truncations());
-        BatchGathering answer = new BatchGathering(offset, limit.bytesMax(), end);
+        LogReadCollector collector = new LogReadCollector(offset, limit.bytesMax(), end);
         boolean mayFitMore;
         do {
-            Optional<BatchRun> run = memory.find(origin, answer.nextOffset());
-            mayFitMore = run.isPresent() || answer.roomBytes() > memory.loadBytesMax();
+            Optional<CachedBatchRange> run = memory.find(origin, collector.nextOffset());
+            mayFitMore = run.isPresent() || collector.roomBytes() > memory.loadBytesMax();
             if (run.isEmpty()) {
-                int firstBytesMax = answer.isEmpty() ? limit.firstBatchBytesMax() : answer.roomBytes();
-                ReadLimit rest = new ReadLimit(Math.min(answer.roomBytes(), memory.loadBytesMax()), firstBytesMax);
+                int firstBytesMax = collector.isEmpty() ? limit.firstBatchBytesMax() : collector.roomBytes();
+                ReadLimit rest = new ReadLimit(Math.min(collector.roomBytes(), memory.loadBytesMax()), firstBytesMax);
                 try {
-                    run = load(view, origin, answer.nextOffset(), rest, end, memory);
+                    run = load(view, origin, collector.nextOffset(), rest, end, memory);
                 } catch (CorruptLogException damage) {
                     // The reader gets the intact batches, and its next read begins with this load.
-                    if (answer.isEmpty()) {
+                    if (collector.isEmpty()) {
                         throw damage;
                     }
                 }
             }
-            mayFitMore &=
-                    run.isPresent() && answer.take(run.get().bytes(), run.get().nextOffset());
-        } while (mayFitMore && answer.wantsMore() && answer.nextOffset() < segment.nextOffset());
-        return answer.batches();
+            mayFitMore &= run.isPresent()
+                    && collector.take(run.get().bytes(), run.get().nextOffset());
+        } while (mayFitMore && collector.wantsMore() && collector.nextOffset() < segment.nextOffset());
+        return collector.batches();
     }
 
     /** Empty if the batch at the offset is too large, or reaches beyond the end. */
-    private static Optional<BatchRun> load(
+    private static Optional<CachedBatchRange> load(
             LogView view, FileVersion origin, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));
@@ -136,17 +137,17 @@ final class LogReader {
     }
 
     /** Fills the buffer from the scanner's batch on, and verifies the whole batches in it that lie below the end. */
-    private static BatchRun readVerified(LogView view, LogFile file, BatchScanner from, ByteBuffer bytes, long end)
-            throws IOException {
+    private static CachedBatchRange readVerified(
+            LogView view, LogFile file, BatchScanner from, ByteBuffer bytes, long end) throws IOException {
         BatchHeader first = from.header();
         long position = from.position();
         int count = file.read(bytes, position);
         if (count < first.sizeBytes()) {
             throw new CorruptLogException(file.path(), position + count, first.baseOffset(), "the file is too short");
         }
-        bytes.flip().limit(BatchGathering.endOfBatches(bytes, 0, count, end, true));
+        bytes.flip().limit(LogReadCollector.endOfBatches(bytes, 0, count, end, true));
         List<BatchHeader> headers = new ArrayList<>();
-        String damage = BatchFrames.readAll(bytes, first.baseOffset(), first.leaderEpoch(), headers);
+        String damage = StoredBatchChecks.readAll(bytes, first.baseOffset(), first.leaderEpoch(), headers);
         if (damage != null && headers.isEmpty()) {
             throw new CorruptLogException(file.path(), position, first.baseOffset(), damage);
         }
@@ -154,8 +155,8 @@ final class LogReader {
         requireEpoch(view, headers.getFirst(), file.path(), position);
         List<BatchHeader> intact =
                 headers.stream().takeWhile(header -> hasItsEpoch(view, header)).toList();
-        bytes.limit(BatchFrames.sizeBytes(intact));
-        return new BatchRun(first.baseOffset(), intact.getLast().nextOffset(), bytes);
+        bytes.limit(StoredBatchChecks.sizeBytes(intact));
+        return new CachedBatchRange(first.baseOffset(), intact.getLast().nextOffset(), bytes);
     }
 
     static void requireEpoch(LogView view, BatchHeader header, String path, long position) throws CorruptLogException {

@@ -26,7 +26,7 @@ import java.util.Set;
  *
  * <p>A torn tail cannot begin below the recovery point, the known high watermark or the journal's end. Nor can it be in
  * a closed segment that was flushed, which a producer snapshot at the next segment's start proves (see
- * {@link FlushLedger}). Damage there means that the replica is lost.
+ * {@link LogFlushTracker}). Damage there means that the replica is lost.
  */
 final class LogRecovery {
 
@@ -38,7 +38,7 @@ final class LogRecovery {
      * @param journaledEnd where the batches end that a journal has for the log; these are newer than any truncation
      * @param doubtfulFrom from this offset on the batches are verified, whatever the recovery point says
      */
-    record Known(
+    record Checkpoints(
             boolean isClean,
             long recoveryPoint,
             long highWatermark,
@@ -51,8 +51,8 @@ final class LogRecovery {
         }
 
         /** Returns a copy for a log that a repair may have cut at this offset. */
-        Known cutAt(long offset) {
-            return new Known(
+        Checkpoints cutAt(long offset) {
+            return new Checkpoints(
                     false, recoveryPoint, highWatermark, logStartOffset, Math.min(journaledEnd, offset), doubtfulFrom);
         }
 
@@ -62,8 +62,8 @@ final class LogRecovery {
         }
 
         /** Lowers the checkpoints to a truncation that happened after they were written. */
-        private Known below(long offset) {
-            return new Known(
+        private Checkpoints below(long offset) {
+            return new Checkpoints(
                     isClean,
                     Math.min(recoveryPoint, offset),
                     Math.min(highWatermark, offset),
@@ -87,10 +87,10 @@ final class LogRecovery {
     private final PartitionFiles files;
     private final LogConfig config;
     private final long nowMs;
-    private final Known known;
+    private final Checkpoints checkpoints;
     private final OptionalLong truncationPoint;
     private final List<Segment> segments = new ArrayList<>();
-    private final SnapshotFiles snapshots;
+    private final ProducerSnapshotFiles snapshots;
     /** Segments whose indexes were rebuilt. */
     private final Set<Segment> rebuilt = new HashSet<>();
     /** The rebuilt segments that are closed, each with the epoch of its last batch. */
@@ -100,13 +100,14 @@ final class LogRecovery {
     /** Epoch of the last batch, where a summary tells it. */
     private OptionalInt lastEpoch = OptionalInt.empty();
 
-    private LogRecovery(PartitionFiles files, LogConfig config, Known known, long nowMs) throws IOException {
+    private LogRecovery(PartitionFiles files, LogConfig config, Checkpoints checkpoints, long nowMs)
+            throws IOException {
         this.files = files;
         this.config = config;
         this.nowMs = nowMs;
         this.truncationPoint = files.readTruncationPoint();
-        this.known = truncationPoint.isPresent() ? known.below(truncationPoint.getAsLong()) : known;
-        this.snapshots = SnapshotFiles.list(files);
+        this.checkpoints = truncationPoint.isPresent() ? checkpoints.below(truncationPoint.getAsLong()) : checkpoints;
+        this.snapshots = ProducerSnapshotFiles.list(files);
     }
 
     /** The log in a directory that was just made, with an empty segment at offset 0. */
@@ -123,11 +124,11 @@ final class LogRecovery {
                 hasTruncationPoint);
     }
 
-    static Opened open(PartitionFiles files, LogConfig config, Known known, long nowMs) throws IOException {
+    static Opened open(PartitionFiles files, LogConfig config, Checkpoints checkpoints, long nowMs) throws IOException {
         PartitionFiles.Metadata metadata = files.readMetadata()
                 .orElseThrow(() -> new CorruptLogException(files.directory(), 0, 0, "partition.metadata is invalid"));
         files.deleteLeftovers();
-        LogRecovery recovery = new LogRecovery(files, config, known, nowMs);
+        LogRecovery recovery = new LogRecovery(files, config, checkpoints, nowMs);
         try {
             return recovery.run(metadata);
         } catch (IOException | RuntimeException e) {
@@ -141,14 +142,16 @@ final class LogRecovery {
     private Opened run(PartitionFiles.Metadata metadata) throws IOException {
         List<Long> bases = files.offsets(PartitionFiles.LOG_SUFFIX);
         if (bases.isEmpty()) {
-            long start = truncationPoint.orElse(Math.max(known.logStartOffset(), 0));
+            long start = truncationPoint.orElse(Math.max(checkpoints.logStartOffset(), 0));
             segments.add(Segment.create(files, start));
             isChanged = true;
         }
         // After any other stop the first segment may have been deleted as the log start moved on.
-        if (known.isClean() && known.logStartOffset() >= 0 && segmentsBegin(bases) > known.logStartOffset()) {
+        if (checkpoints.isClean()
+                && checkpoints.logStartOffset() >= 0
+                && segmentsBegin(bases) > checkpoints.logStartOffset()) {
             String path = files.path(segmentsBegin(bases), PartitionFiles.LOG_SUFFIX);
-            throw new CorruptLogException(path, 0, known.logStartOffset(), "the segments before it are missing");
+            throw new CorruptLogException(path, 0, checkpoints.logStartOffset(), "the segments before it are missing");
         }
         for (int i = 0; i < bases.size(); i++) {
             segments.add(Segment.open(files, bases.get(i)));
@@ -159,16 +162,16 @@ final class LogRecovery {
             }
         }
         long end = segments.getLast().nextOffset();
-        long kept = known.keptEnd();
+        long kept = checkpoints.keptEnd();
         if (end < kept) {
             Segment last = segments.getLast();
             throw new CorruptLogException(
                     last.log().path(), last.sizeBytes(), end, "all below " + kept + " had been flushed or committed");
         }
-        if (!known.isClean() && end < known.logStartOffset()) {
+        if (!checkpoints.isClean() && end < checkpoints.logStartOffset()) {
             return startOver(end);
         }
-        if (!known.isClean() || isChanged || !rebuilt.isEmpty()) {
+        if (!checkpoints.isClean() || isChanged || !rebuilt.isEmpty()) {
             makeDurable(end);
         }
         return state(metadata, end);
@@ -181,10 +184,10 @@ final class LogRecovery {
     private Opened startOver(long end) throws IOException {
         ProducerStates producers = ProducerReplay.statesAt(files, segments, config.producerBudget(), end, nowMs);
         files.recordLostProducers();
-        files.beginStartOver(known.logStartOffset(), ProducerStates.withoutOpenTransactions(producers.entries()));
-        files.finishStartOver(known.logStartOffset(), segments);
+        files.beginStartOver(checkpoints.logStartOffset(), ProducerStates.withoutOpenTransactions(producers.entries()));
+        files.finishStartOver(checkpoints.logStartOffset(), segments);
         segments.removeLast().close();
-        return open(files, config, known, nowMs);
+        return open(files, config, checkpoints, nowMs);
     }
 
     private long segmentsBegin(List<Long> bases) {
@@ -193,7 +196,7 @@ final class LogRecovery {
 
     /** Loads a segment. Returns false if it was truncated, so that the later segments must be deleted. */
     private boolean load(Segment segment, long nextBase) throws IOException {
-        boolean isTrusted = known.isClean() || (nextBase >= 0 && nextBase <= known.trustedEnd());
+        boolean isTrusted = checkpoints.isClean() || (nextBase >= 0 && nextBase <= checkpoints.trustedEnd());
         if (isTrusted && restore(segment, nextBase)) {
             requireEnd(segment, nextBase, null);
             return true;
@@ -206,12 +209,13 @@ final class LogRecovery {
             }
             return true;
         }
-        boolean wasFlushed =
-                isTrusted || segment.nextOffset() < known.keptEnd() || (nextBase >= 0 && hasProofOfFlush(nextBase));
+        boolean wasFlushed = isTrusted
+                || segment.nextOffset() < checkpoints.keptEnd()
+                || (nextBase >= 0 && hasProofOfFlush(nextBase));
         if (wasFlushed) {
             requireEnd(segment, nextBase, damage);
         }
-        segment.cutRemains();
+        segment.truncateTrailingBytes();
         isChanged = true;
         return false;
     }
@@ -284,7 +288,7 @@ final class LogRecovery {
      */
     private String scan(Segment segment, long nextBase, boolean isTrusted) throws IOException {
         Optional<SegmentSummary> begin =
-                isTrusted ? Optional.empty() : snapshots.newestSummary(segment.baseOffset(), known.trustedEnd());
+                isTrusted ? Optional.empty() : snapshots.newestSummary(segment.baseOffset(), checkpoints.trustedEnd());
         if (begin.isPresent() && segment.resumeBehind(begin.get())) {
             lastEpoch = OptionalInt.of(begin.get().lastEpoch());
             String damage = scanOn(segment);
@@ -307,7 +311,7 @@ final class LogRecovery {
             if (segment.isEmpty()) {
                 segment.firstAppendAt(Math.min(nowMs, Math.max(0, batch.maxTimestampMs())));
             }
-            segment.note(batch, config.indexIntervalBytes());
+            segment.recordBatch(batch, config.indexIntervalBytes());
             segment.indexes().spill();
             lastEpoch = OptionalInt.of(batch.leaderEpoch());
         }
@@ -327,7 +331,7 @@ final class LogRecovery {
      */
     private void makeDurable(long end) throws IOException {
         for (Segment segment : segments) {
-            if (segment.nextOffset() > known.recoveryPoint() || rebuilt.contains(segment)) {
+            if (segment.nextOffset() > checkpoints.recoveryPoint() || rebuilt.contains(segment)) {
                 boolean isSealed = segment != segments.getLast();
                 if (isSealed) {
                     segment.seal();
@@ -343,7 +347,7 @@ final class LogRecovery {
     }
 
     private Opened state(PartitionFiles.Metadata metadata, long end) throws IOException {
-        long trustedTo = known.isClean() ? end : Math.min(known.recoveryPoint(), end);
+        long trustedTo = checkpoints.isClean() ? end : Math.min(checkpoints.recoveryPoint(), end);
         Optional<EpochHistory> written = files.readEpochs();
         Optional<EpochHistory> trusted = written.map(history -> history.truncatedTo(trustedTo));
         if (trusted.isPresent() && lastEpochBelow(trustedTo) != trusted.get().lastEpoch()) {
@@ -351,26 +355,26 @@ final class LogRecovery {
         }
         long start = Math.min(startOf(trusted), end);
         EpochHistory epochs = trusted.isPresent()
-                ? LogReplay.replayEpochs(segments, trusted.get(), trustedTo, end)
-                : LogReplay.replayEpochs(
+                ? LeaderEpochReplay.replayEpochs(segments, trusted.get(), trustedTo, end)
+                : LeaderEpochReplay.replayEpochs(
                         segments, EpochHistory.EMPTY, segments.getFirst().baseOffset(), end);
         epochs = epochs.startingAt(start, end);
         EpochHistory inFile = written.orElse(EpochHistory.EMPTY);
-        if (!known.isClean() && !epochs.equals(inFile)) {
+        if (!checkpoints.isClean() && !epochs.equals(inFile)) {
             files.writeEpochs(epochs);
             inFile = epochs;
         }
-        ProducerStates producers = new TransactionRecovery(files, segments, snapshots, config.producerBudget(), nowMs)
-                .run(known.highWatermark());
+        ProducerStates producers = new ProducerStateRecovery(files, segments, snapshots, config.producerBudget(), nowMs)
+                .run(checkpoints.highWatermark());
         summarizeRebuilt();
         snapshots.deleteOutdated(start, trustedTo, segments);
-        long recorded = Math.min(Math.min(start, known.logStartOffset()), truncationPoint.orElse(Long.MAX_VALUE));
+        long recorded = Math.min(Math.min(start, checkpoints.logStartOffset()), truncationPoint.orElse(Long.MAX_VALUE));
         return new Opened(segments, start, recorded, epochs, inFile, producers, metadata, truncationPoint.isPresent());
     }
 
     /** The log start, which the history of epochs knows as well: its first epoch begins nowhere below. */
     private long startOf(Optional<EpochHistory> trusted) {
-        long start = Math.max(known.logStartOffset(), segments.getFirst().baseOffset());
+        long start = Math.max(checkpoints.logStartOffset(), segments.getFirst().baseOffset());
         return trusted.filter(history -> !history.starts().isEmpty())
                 .map(history -> Math.max(start, history.starts().getFirst().startOffset()))
                 .orElse(start);
@@ -383,7 +387,7 @@ final class LogRecovery {
         if (offset == segments.getLast().nextOffset() && lastEpoch.isPresent()) {
             return lastEpoch.getAsInt();
         }
-        SegmentView segment = LogReplay.viewOf(segments, offset - 1);
+        SegmentView segment = LeaderEpochReplay.viewOf(segments, offset - 1);
         return segment.seek(offset - 1).header().leaderEpoch();
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Truncates a corrupt log before its damage, so that a broker can open it again. The affected segments are first saved
- * in the {@link KeptLogs}. An interrupted repair can be repeated.
+ * in the {@link TruncatedLogArchive}. An interrupted repair can be repeated.
  */
 public final class LogRepair {
     /**
@@ -25,7 +25,7 @@ public final class LogRepair {
             TopicPartition name,
             PartitionFiles files,
             JournalReplay replay,
-            LogRecovery.Known known,
+            LogRecovery.Checkpoints checkpoints,
             String damage,
             long nowMs)
             throws IOException {
@@ -34,7 +34,10 @@ public final class LogRepair {
         while (true) {
             try {
                 List<Segment> segments = LogRecovery.open(
-                                files, LogConfig.DEFAULTS, replay.addTo(known).cutAt(end), nowMs)
+                                files,
+                                LogConfig.DEFAULTS,
+                                replay.addTo(checkpoints).cutAt(end),
+                                nowMs)
                         .segments();
                 for (Segment segment : segments) {
                     segment.close();
@@ -47,21 +50,21 @@ public final class LogRepair {
                     throw found;
                 }
                 end = found.offset();
-                keptIn.add(new KeptLogs(files.store())
+                keptIn.add(new TruncatedLogArchive(files.store())
                         .keep(name, files.readMetadata().orElseThrow(() -> found), segmentsFrom(files, end)));
                 files.writeTruncationPoint(end);
             }
         }
     }
 
-    private static List<KeptLogs.Part> segmentsFrom(PartitionFiles files, long offset) throws IOException {
-        List<KeptLogs.Part> parts = new ArrayList<>();
+    private static List<TruncatedLogArchive.Part> segmentsFrom(PartitionFiles files, long offset) throws IOException {
+        List<TruncatedLogArchive.Part> parts = new ArrayList<>();
         for (long base : files.offsets(PartitionFiles.LOG_SUFFIX)) {
             if (base <= offset) {
                 parts.clear();
             }
             String path = files.path(base, PartitionFiles.LOG_SUFFIX);
-            parts.add(new KeptLogs.Part(path, 0, files.store().sizeBytes(path), base));
+            parts.add(new TruncatedLogArchive.Part(path, 0, files.store().sizeBytes(path), base));
         }
         return parts;
     }

@@ -14,19 +14,19 @@ import java.util.List;
 final class LogTruncation {
 
     private final TopicPartition name;
-    private final LogContents contents;
-    private final CompactionLedger compactions;
+    private final PartitionLogState contents;
+    private final CompactionProgressTracker compactions;
     private final PartitionFiles files;
-    private final LogStart start;
-    private final FlushLedger ledger;
+    private final LogStartOffsetTracker start;
+    private final LogFlushTracker ledger;
     private boolean isUnfinished;
 
-    LogTruncation(TopicPartition name, LogContents contents, CompactionLedger compactions) {
+    LogTruncation(TopicPartition name, PartitionLogState contents, CompactionProgressTracker compactions) {
         this.name = name;
         this.contents = contents;
         this.files = contents.files();
         this.start = contents.start();
-        this.ledger = contents.ledger();
+        this.ledger = contents.flushTracker();
         this.compactions = compactions;
     }
 

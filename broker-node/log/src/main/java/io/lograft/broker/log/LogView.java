@@ -2,7 +2,7 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.broker.log.state.RemoteSpan;
+import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
@@ -22,10 +22,10 @@ record LogView(
         long flushedOffset,
         Sealed sealed,
         SegmentView active,
-        Tail.View tail,
+        LogTailCache.View tail,
         EpochHistory epochs,
         FlushMode flushMode,
-        RemoteSpan remote) {
+        RemoteOffsetRange remote) {
 
     /** The segments that are not written to any more, ascending, their size, and if any has aborts. */
     record Sealed(List<SegmentView> views, long sizeBytes, boolean hasAborts) {
@@ -56,7 +56,7 @@ record LogView(
                 Math.min(flushedOffset, endOffset),
                 sealed.first(keptSegment),
                 segment(keptSegment),
-                Tail.View.EMPTY,
+                LogTailCache.View.EMPTY,
                 epochs.truncatedTo(endOffset),
                 flushMode,
                 remote);

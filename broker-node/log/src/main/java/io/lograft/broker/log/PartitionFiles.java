@@ -1,12 +1,12 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
-import io.lograft.broker.log.io.WholeFile;
-import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
@@ -178,7 +178,7 @@ record PartitionFiles(FileStore store, String directory) {
         // Where the disk is full an empty file may still find room.
         byte[] content = producers.isEmpty() ? new byte[0] : ProducerSnapshot.encode(producers);
         try {
-            WholeFile.replace(store, path, content);
+            AtomicFileIo.replace(store, path, content);
             writeTruncationPoint(0);
         } catch (DiskFullException full) {
             withdraw(path, full);
@@ -240,7 +240,7 @@ record PartitionFiles(FileStore store, String directory) {
      * with its leader's state before it rejoins the ISR.
      */
     void recordLostProducers() throws IOException {
-        WholeFile.replace(store, directory + "/" + LOST_PRODUCERS, new byte[0]);
+        AtomicFileIo.replace(store, directory + "/" + LOST_PRODUCERS, new byte[0]);
     }
 
     boolean hasLostProducers() throws IOException {
@@ -260,7 +260,7 @@ record PartitionFiles(FileStore store, String directory) {
      * Writes a producer snapshot durably, in one step: one that is there already may be all that is known of producers.
      */
     void writeSnapshot(long offset, byte[] content) throws IOException {
-        WholeFile.replace(store, path(offset, SNAPSHOT_SUFFIX), content);
+        AtomicFileIo.replace(store, path(offset, SNAPSHOT_SUFFIX), content);
     }
 
     /** The aborts of a segment that a summary counts; empty if the file does not have them. */
@@ -269,10 +269,10 @@ record PartitionFiles(FileStore store, String directory) {
             return Optional.of(AbortIndex.EMPTY);
         }
         String path = path(baseOffset, ABORTS_SUFFIX);
-        return store.exists(path) ? AbortIndex.decode(WholeFile.read(store, path), expected) : Optional.empty();
+        return store.exists(path) ? AbortIndex.decode(AtomicFileIo.read(store, path), expected) : Optional.empty();
     }
 
-    /** Needs no fsync: {@link TransactionRecovery} notices a file that is lost or torn, and makes it again. */
+    /** Needs no fsync: {@link ProducerStateRecovery} notices a file that is lost or torn, and makes it again. */
     void writeAborts(long baseOffset, AbortIndex aborts) throws IOException {
         String path = path(baseOffset, ABORTS_SUFFIX);
         if (aborts.count() == 0) {
@@ -292,12 +292,12 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     /** Creates a journal mark, which becomes durable with the directory's next fsync. */
-    void createMark(JournalMark mark) throws IOException {
+    void createMark(JournaledSegmentMark mark) throws IOException {
         store.open(directory + "/" + mark.fileName(), FileStore.OpenMode.REPLACE)
                 .close();
     }
 
-    void deleteMark(JournalMark mark) throws IOException {
+    void deleteMark(JournaledSegmentMark mark) throws IOException {
         store.delete(directory + "/" + mark.fileName());
     }
 
@@ -305,14 +305,14 @@ record PartitionFiles(FileStore store, String directory) {
     Optional<CompactionCheckpoint> readCompaction() throws IOException {
         String path = directory + "/" + COMPACTION;
         if (store.exists(path)) {
-            return CompactionCheckpoint.decode(WholeFile.read(store, path));
+            return CompactionCheckpoint.decode(AtomicFileIo.read(store, path));
         }
         boolean wasCompacted = store.exists(directory + "/" + TOMBSTONE_HORIZON);
         return wasCompacted ? Optional.empty() : Optional.of(CompactionCheckpoint.NOTHING);
     }
 
     void writeCompaction(CompactionCheckpoint checkpoint) throws IOException {
-        WholeFile.replace(store, directory + "/" + COMPACTION, checkpoint.encode());
+        AtomicFileIo.replace(store, directory + "/" + COMPACTION, checkpoint.encode());
     }
 
     /** Returns the earliest delete horizon of the compacted tombstones, or 0 if it is unknown. */
@@ -336,7 +336,7 @@ record PartitionFiles(FileStore store, String directory) {
         if (!store.exists(path)) {
             return Optional.empty();
         }
-        String text = new String(WholeFile.read(store, path), StandardCharsets.ISO_8859_1);
+        String text = new String(AtomicFileIo.read(store, path), StandardCharsets.ISO_8859_1);
         int end = text.lastIndexOf(CRC_KEY);
         if (end < 0 || !text.substring(end).equals(crcLine(text.substring(0, end)))) {
             return Optional.empty();
@@ -373,7 +373,7 @@ record PartitionFiles(FileStore store, String directory) {
     }
 
     void writeMetadata(Metadata metadata) throws IOException {
-        WholeFile.replace(store, directory + "/" + METADATA, content(metadata));
+        AtomicFileIo.replace(store, directory + "/" + METADATA, content(metadata));
     }
 
     /** Writes the metadata of a directory that is not in use yet; its name is durable with the directory. */

@@ -1,19 +1,19 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.budget.ProducerBudget;
+import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.io.FileDeletionTask;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.RemoteSpan;
+import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 
 /**
  * The log of one partition replica, as other packages see it. The work is done by {@link LogAppender}, {@link
- * LogReader}, {@link LogTruncation}, {@link LogUpkeep} and {@link FlushLedger}.
+ * LogReader}, {@link LogTruncation}, {@link LogMaintenance} and {@link LogFlushTracker}.
  *
  * <p>Owned by the partition loop: every change runs there, or on a thread that it has lent the log to.
  * Methods marked "any thread" read from an immutable view;
@@ -46,23 +46,23 @@ public final class PartitionLog {
 
     private final TopicPartition name;
     private final TopicId topicId;
-    private final LogContents contents;
-    private final FlushLedger ledger;
+    private final PartitionLogState contents;
+    private final LogFlushTracker ledger;
     private final LogAppender appender;
     private final LogTruncation truncation;
-    private final LogUpkeep upkeep;
+    private final LogMaintenance upkeep;
 
     PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
             throws IOException {
         this.name = name;
         this.topicId = opened.metadata().topicId();
-        this.contents = new LogContents(new PartitionId(topicId, name.partition()), files, config, opened);
-        this.ledger = contents.ledger();
-        CompactionLedger compactions =
-                new CompactionLedger(files, contents.active().nextOffset());
+        this.contents = new PartitionLogState(new PartitionId(topicId, name.partition()), files, config, opened);
+        this.ledger = contents.flushTracker();
+        CompactionProgressTracker compactions =
+                new CompactionProgressTracker(files, contents.active().nextOffset());
         this.appender = new LogAppender(name, contents);
         this.truncation = new LogTruncation(name, contents, compactions);
-        this.upkeep = new LogUpkeep(contents, compactions);
+        this.upkeep = new LogMaintenance(contents, compactions);
     }
 
     /** Returns the topic name and partition number. Any thread. */
@@ -190,7 +190,7 @@ public final class PartitionLog {
      * Any thread. Reads whole batches from the one that holds the offset, up to about {@code maxBytes} but at least
      * one, none that reaches beyond {@code endOffsetExclusive}.
      */
-    public LogRead read(long offset, int maxBytes, long endOffsetExclusive) throws IOException {
+    public LogReadResult read(long offset, int maxBytes, long endOffsetExclusive) throws IOException {
         return read(offset, new ReadLimit(maxBytes, Integer.MAX_VALUE), endOffsetExclusive, ReadCache.unshared());
     }
 
@@ -198,7 +198,7 @@ public final class PartitionLog {
      * Reads whole batches from an offset, or nothing if the first is larger than the limit allows. Batches from a file
      * are shared with other readers, and are valid until the loan is closed. Any thread.
      */
-    public LogRead read(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+    public LogReadResult read(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(
                 contents::view, v -> LogReader.read(v, offset, limit, endOffsetExclusive, memory));
@@ -211,14 +211,14 @@ public final class PartitionLog {
     public CommittedRead readCommitted(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(contents::view, view -> {
-            LogRead read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
-            long end = read instanceof LogRead.Batches batches ? batches.nextOffset() : offset;
+            LogReadResult read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
+            long end = read instanceof LogReadResult.Batches batches ? batches.nextOffset() : offset;
             return new CommittedRead(read, view.aborted(offset, end));
         });
     }
 
     /** Any thread. Reads towards the log end; empty if that would need the disk. */
-    public Optional<LogRead.Batches> readFromMemory(long offset, int maxBytes) {
+    public Optional<LogReadResult.Batches> readFromMemory(long offset, int maxBytes) {
         return LogReader.readFromMemory(contents.view(), offset, maxBytes);
     }
 
@@ -232,16 +232,16 @@ public final class PartitionLog {
 
     /** Any thread. The first record below the end given with this timestamp or a later one. */
     public Optional<OffsetAndTime> offsetForTime(long timestampMs, long endOffsetExclusive) throws IOException {
-        return LogReader.consistently(contents::view, v -> LogTimes.find(v, timestampMs, endOffsetExclusive));
+        return LogReader.consistently(contents::view, v -> LogTimestampSearch.find(v, timestampMs, endOffsetExclusive));
     }
 
     /** Any thread. The record with the greatest timestamp below the end given; the first, if several have it. */
     public Optional<OffsetAndTime> offsetOfGreatestTime(long endOffsetExclusive) throws IOException {
-        return LogReader.consistently(contents::view, v -> LogTimes.findGreatest(v, endOffsetExclusive));
+        return LogReader.consistently(contents::view, v -> LogTimestampSearch.findGreatest(v, endOffsetExclusive));
     }
 
     /** Tells the log what precedes it in remote storage. */
-    public void remoteChanged(RemoteSpan committed) {
+    public void remoteChanged(RemoteOffsetRange committed) {
         contents.publishRemote(committed);
     }
 
@@ -249,7 +249,7 @@ public final class PartitionLog {
      * Returns the range in remote storage. Call it after {@link #logStartOffset}, which advances only past records
      * already committed there. Any thread.
      */
-    public RemoteSpan remote() {
+    public RemoteOffsetRange remote() {
         return contents.view().remote();
     }
 
@@ -306,25 +306,25 @@ public final class PartitionLog {
     // ---- scrubbing
 
     /** Any thread. Verifies about so many bytes of one segment's file, from an offset or the log start on. */
-    public VerifiedRun verify(long offset, int bytesMax) throws IOException {
-        return LogReader.consistently(contents::view, view -> VerifiedRun.of(view, offset, bytesMax));
+    public SegmentVerificationResult verify(long offset, int bytesMax) throws IOException {
+        return LogReader.consistently(contents::view, view -> SegmentVerificationResult.of(view, offset, bytesMax));
     }
 
     /** Returns the offset at which reading can continue after this damaged one. Any thread. */
     public long readableAfter(long damagedOffset) {
-        return DamageEnd.after(contents.view(), damagedOffset);
+        return NextReadableOffsetFinder.after(contents.view(), damagedOffset);
     }
 
     /**
      * Plans a repair with another replica's batches. Returns empty unless the batch at this offset is damaged and they
      * fit exactly. Any thread.
      */
-    public Optional<LogPatch> planPatch(long offset, ByteBuffer offered) throws IOException {
-        return LogReader.consistently(contents::view, view -> LogPatch.plan(view, offset, offered));
+    public Optional<SegmentRepairPatch> planPatch(long offset, ByteBuffer offered) throws IOException {
+        return LogReader.consistently(contents::view, view -> SegmentRepairPatch.plan(view, offset, offered));
     }
 
     /** Writes a patch, without an fsync. False if its segment has changed or left since it was planned. */
-    public boolean patch(LogPatch patch) throws IOException {
+    public boolean patch(SegmentRepairPatch patch) throws IOException {
         return patch.writeTo(contents.view());
     }
 
@@ -332,15 +332,15 @@ public final class PartitionLog {
 
     /**
      * Any thread that may block, while the log does not change. Saves the records from an offset on among the {@link
-     * KeptLogs}, and returns the name of their directory.
+     * TruncatedLogArchive}, and returns the name of their directory.
      */
-    public String keepFrom(long offset) throws IOException {
+    public String archiveFrom(long offset) throws IOException {
         LogView view = contents.view();
-        return new KeptLogs(contents.files().store())
+        return new TruncatedLogArchive(contents.files().store())
                 .keep(
                         name,
                         new PartitionFiles.Metadata(topicId, view.flushMode()),
-                        KeptLogs.partsFrom(view, Math.max(offset, view.logStartOffset())));
+                        TruncatedLogArchive.partsFrom(view, Math.max(offset, view.logStartOffset())));
     }
 
     /**
@@ -378,7 +378,7 @@ public final class PartitionLog {
     }
 
     /** This log's part of the broker's budget for producers. A truncation replaces it. */
-    public ProducerBudget.Account producerAccount() {
+    public ProducerStateBudget.Account producerAccount() {
         return contents.budgeted().account();
     }
 
@@ -392,11 +392,11 @@ public final class PartitionLog {
             return Optional.empty();
         }
         producerAccount().lead();
-        ProducerBudget.Promise promise =
+        ProducerStateBudget.StateRetention stateRetention =
                 NamedProducerId.isLasting(batch.producerId(), batch.producerEpoch(), batch.lastSequence())
-                        ? ProducerBudget.Promise.UNTIL_EXPIRY
-                        : ProducerBudget.Promise.WHILE_IT_RETRIES;
-        return contents.config().producerBudget().refusal(tenant.get(), clientId, promise, nowMs);
+                        ? ProducerStateBudget.StateRetention.UNTIL_EXPIRY
+                        : ProducerStateBudget.StateRetention.WHILE_IT_RETRIES;
+        return contents.config().producerBudget().refusal(tenant.get(), clientId, stateRetention, nowMs);
     }
 
     /** True if {@link #tick} may wait for the disk now. */
@@ -430,7 +430,7 @@ public final class PartitionLog {
     /**
      * Hands over the tasks that delete the files of segments that left the log; to be run on any thread that may block.
      */
-    public List<Deletion> takeDiscarded() {
+    public List<FileDeletionTask> takeDiscarded() {
         return upkeep.takeDiscarded();
     }
 
@@ -440,8 +440,8 @@ public final class PartitionLog {
     }
 
     /** Begins a compaction by a plan made in the same turn; at most one at a time. */
-    public Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Means means) {
-        return upkeep.beginCompaction(plan, nowMs, means);
+    public Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Context context) {
+        return upkeep.beginCompaction(plan, nowMs, context);
     }
 
     /**
@@ -514,7 +514,7 @@ public final class PartitionLog {
     }
 
     /** Begins a flush round that may use the directory's journal. No other round may be in flight. */
-    public FlushRound beginFlush(Optional<LogJournal> journal) {
+    public FlushRound beginFlush(Optional<WriteAheadJournal> journal) {
         return ledger.begin(contents.active(), contents.epochs(), contents.truncations(), journal);
     }
 
@@ -566,7 +566,7 @@ public final class PartitionLog {
 
     /** Flushes everything, including side files, and closes the log. No flush round may be in flight. */
     public void closeCleanly() throws IOException {
-        contents.active().cutRemains();
+        contents.active().truncateTrailingBytes();
         contents.active().seal();
         FlushRound round = beginFlush();
         round.run();
@@ -597,7 +597,7 @@ public final class PartitionLog {
         for (Segment segment : contents.segments()) {
             segment.close();
         }
-        for (Deletion segment : takeDiscarded()) {
+        for (FileDeletionTask segment : takeDiscarded()) {
             segment.run();
         }
     }

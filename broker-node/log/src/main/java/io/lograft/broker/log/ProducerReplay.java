@@ -1,6 +1,6 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.budget.ProducerBudget;
+import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
@@ -16,11 +16,11 @@ final class ProducerReplay {
     private final List<Segment> segments;
     private final long nowMs;
     private final String name;
-    private final ProducerBudget budget;
+    private final ProducerStateBudget budget;
     private final ProducerStates producers = new ProducerStates();
     private long offset;
 
-    private ProducerReplay(String name, List<Segment> segments, ProducerBudget budget, long nowMs) {
+    private ProducerReplay(String name, List<Segment> segments, ProducerStateBudget budget, long nowMs) {
         this.name = name;
         this.segments = segments;
         this.budget = budget;
@@ -29,7 +29,7 @@ final class ProducerReplay {
 
     /** The producer states at an offset. */
     static ProducerStates statesAt(
-            PartitionFiles files, List<Segment> segments, ProducerBudget budget, long offset, long nowMs)
+            PartitionFiles files, List<Segment> segments, ProducerStateBudget budget, long offset, long nowMs)
             throws IOException {
         ProducerReplay replay = before(files, segments, budget, offset, nowMs);
         replay.advanceTo(offset);
@@ -38,10 +38,10 @@ final class ProducerReplay {
 
     /** Starts a replay at the newest usable snapshot at or below the offset, or else at the first segment. */
     static ProducerReplay before(
-            PartitionFiles files, List<Segment> segments, ProducerBudget budget, long offset, long nowMs)
+            PartitionFiles files, List<Segment> segments, ProducerStateBudget budget, long offset, long nowMs)
             throws IOException {
         ProducerReplay replay = new ProducerReplay(files.directory(), segments, budget, nowMs);
-        SnapshotFiles snapshots = SnapshotFiles.list(files);
+        ProducerSnapshotFiles snapshots = ProducerSnapshotFiles.list(files);
         long first = segments.getFirst().baseOffset();
         for (long at : snapshots.newestFirst(first, offset)) {
             Optional<List<ProducerStates.Entry>> known = snapshots.producersAt(at);
@@ -61,7 +61,7 @@ final class ProducerReplay {
     }
 
     private ProducerReplay from(List<ProducerStates.Entry> known, long at) {
-        try (BudgetedProducers budgeted = new BudgetedProducers(name, budget, producers)) {
+        try (ProducerStateLimiter budgeted = new ProducerStateLimiter(name, budget, producers)) {
             for (ProducerStates.Entry entry : known) {
                 // Expiry depends on a producer's last entry, so nothing is dropped between two of its entries.
                 if (!producers.knows(entry.producerId())) {
@@ -83,8 +83,8 @@ final class ProducerReplay {
     /** Applies the batches that begin below an offset; returns the transactions that their markers abort. */
     List<AbortedTransaction> advanceTo(long end) throws IOException {
         List<AbortedTransaction> aborts = new ArrayList<>();
-        try (BudgetedProducers budgeted = new BudgetedProducers(name, budget, producers)) {
-            LogReplay.forEachBatch(segments, offset, end, (scanner, file) -> {
+        try (ProducerStateLimiter budgeted = new ProducerStateLimiter(name, budget, producers)) {
+            LeaderEpochReplay.forEachBatch(segments, offset, end, (scanner, file) -> {
                 if (scanner.header().isControl()) {
                     scanner.requireChecksum();
                     producers.controlAppended(scanner.bytes(), 0, nowMs).ifPresent(aborts::add);

@@ -132,8 +132,8 @@ final class Segment {
     }
 
     /**
-     * Writes batches at the end. {@link #note} has to follow for each of them. After a failure the segment is as
-     * before; a part may be in the file beyond its end, which nothing reads and {@link #cutRemainsOfFailure} or a
+     * Writes batches at the end. {@link #recordBatch} has to follow for each of them. After a failure the segment is as
+     * before; a part may be in the file beyond its end, which nothing reads and {@link #truncateFailedWrite} or a
      * recovery cuts off.
      */
     void write(ByteBuffer batches, long nowMs) throws IOException {
@@ -146,16 +146,16 @@ final class Segment {
         lastAppendMs = nowMs;
     }
 
-    void cutRemainsOfFailure() throws IOException {
+    void truncateFailedWrite() throws IOException {
         if (hasRemains) {
-            cutRemains();
+            truncateTrailingBytes();
             hasRemains = false;
         }
     }
 
     /** Accounts for a batch that lies at the end of the file: size, offsets, indexes. */
-    void note(BatchHeader batch, int indexIntervalBytes) {
-        indexes.note(batch, sizeBytes, indexIntervalBytes);
+    void recordBatch(BatchHeader batch, int indexIntervalBytes) {
+        indexes.recordBatch(batch, sizeBytes, indexIntervalBytes);
         sizeBytes += batch.sizeBytes();
         nextOffset = batch.nextOffset();
     }
@@ -236,7 +236,7 @@ final class Segment {
     }
 
     /** Cuts off all that follows the last batch, such as the bytes of an append that failed. */
-    void cutRemains() throws IOException {
+    void truncateTrailingBytes() throws IOException {
         log.truncate(sizeBytes);
     }
 
@@ -268,7 +268,7 @@ final class Segment {
             reset();
             Check.that(resume(end, offset, indexIntervalBytes), log.path() + " cannot be read below " + offset);
         }
-        cutRemains();
+        truncateTrailingBytes();
         log.force();
         hasRemains = false;
         if (isEmpty()) {
@@ -313,7 +313,7 @@ final class Segment {
             nextOffset = scanner.header().nextOffset();
         }
         while (scanner.nextHeader() && scanner.header().lastOffset() < belowOffset) {
-            note(scanner.header(), indexIntervalBytes);
+            recordBatch(scanner.header(), indexIntervalBytes);
             indexes.spillIfRoom();
         }
         return scanner.damage() == null;

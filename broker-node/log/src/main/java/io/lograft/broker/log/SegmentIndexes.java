@@ -55,7 +55,7 @@ final class SegmentIndexes {
     // ---- growing
 
     /** Accounts for the segment's next batch, which begins at this position. */
-    void note(BatchHeader batch, int position, int intervalBytes) {
+    void recordBatch(BatchHeader batch, int position, int intervalBytes) {
         noteTime(batch);
         if (unindexedBytes > intervalBytes) {
             offsets.append((int) (batch.lastOffset() - baseOffset), position);

@@ -49,7 +49,7 @@ final class CachedReadTest {
         store.failReads(SEGMENT);
 
         try (ReadCache.Loan loan = cache.loan()) {
-            LogRead.Batches again = read(log, 0, ALL, Long.MAX_VALUE, loan);
+            LogReadResult.Batches again = read(log, 0, ALL, Long.MAX_VALUE, loan);
             assertThat(again.slices()).hasSize(3).allMatch(ByteBuffer::isDirect);
             assertThat(bytes(again)).isEqualTo(all);
         }
@@ -61,8 +61,8 @@ final class CachedReadTest {
         int sizeBytes = read(log, 0, ALL).length;
 
         try (ReadCache.Loan loan = cache.loan()) {
-            LogRead read = log.read(0, new ReadLimit(1, sizeBytes - 1), Long.MAX_VALUE, loan);
-            assertThat(((LogRead.Batches) read).sizeBytes()).isZero();
+            LogReadResult read = log.read(0, new ReadLimit(1, sizeBytes - 1), Long.MAX_VALUE, loan);
+            assertThat(((LogReadResult.Batches) read).sizeBytes()).isZero();
         }
     }
 
@@ -184,7 +184,7 @@ final class CachedReadTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void everyAnswerIsThatOfTheFileAndStaysSoUntilItsLoanEnds(int seed) throws IOException {
-        record Unsent(ReadCache.Loan loan, LogRead.Batches batches, ByteBuffer expected) {}
+        record Unsent(ReadCache.Loan loan, LogReadResult.Batches batches, ByteBuffer expected) {}
         Random random = new Random(seed);
         LogHarness harness = LogHarness.created(store, Compactions.compacted(NO_TAIL.withSegmentBytes(2048), 0));
         PartitionLog log = harness.log;
@@ -202,9 +202,9 @@ final class CachedReadTest {
                 long offset = random.nextLong(log.logEndOffset());
                 long end = random.nextBoolean() ? Long.MAX_VALUE : offset + random.nextInt(20);
                 int bytesMax = 1 + random.nextInt(1_500);
-                LogRead.Batches expected = read(log, offset, bytesMax, end, ReadCache.unshared());
+                LogReadResult.Batches expected = read(log, offset, bytesMax, end, ReadCache.unshared());
                 ReadCache.Loan loan = cache.loan();
-                LogRead.Batches batches = read(log, offset, bytesMax, end, loan);
+                LogReadResult.Batches batches = read(log, offset, bytesMax, end, loan);
                 assertThat(batches.nextOffset()).isEqualTo(expected.nextOffset());
                 unsent.add(new Unsent(loan, batches, ByteBuffer.wrap(bytes(expected))));
             }
@@ -246,12 +246,12 @@ final class CachedReadTest {
         return bytes(read(log, offset, bytesMax, Long.MAX_VALUE, ReadCache.unshared()));
     }
 
-    private static LogRead.Batches read(PartitionLog log, long offset, int bytesMax, long end, ReadCache.Loan loan)
-            throws IOException {
-        return (LogRead.Batches) log.read(offset, new ReadLimit(bytesMax, Integer.MAX_VALUE), end, loan);
+    private static LogReadResult.Batches read(
+            PartitionLog log, long offset, int bytesMax, long end, ReadCache.Loan loan) throws IOException {
+        return (LogReadResult.Batches) log.read(offset, new ReadLimit(bytesMax, Integer.MAX_VALUE), end, loan);
     }
 
-    private static byte[] bytes(LogRead.Batches batches) {
+    private static byte[] bytes(LogReadResult.Batches batches) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         batches.slices().forEach(slice -> all.writeBytes(Batches.bytes(slice)));
         return all.toByteArray();

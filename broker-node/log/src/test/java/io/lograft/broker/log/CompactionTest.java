@@ -7,9 +7,9 @@ import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.record.BatchHeader;
@@ -113,7 +113,7 @@ final class CompactionTest {
             append(harness, Compactions.batch("a", "1"));
             roll(harness);
             compact(harness);
-            for (Deletion discarded : harness.log.takeDiscarded()) {
+            for (FileDeletionTask discarded : harness.log.takeDiscarded()) {
                 discarded.run();
             }
         }
@@ -322,7 +322,7 @@ final class CompactionTest {
         roll(harness);
         assertThat(harness.log.segments()).hasSizeGreaterThan(4);
         CompactionPolicy.Plan plan = harness.log.compactionPlan(60, nowMs).orElseThrow();
-        var begun = (LogRead.Batches) harness.log.read(0, 500, 60);
+        var begun = (LogReadResult.Batches) harness.log.read(0, 500, 60);
         Compaction.Result result = Compactions.runOnce(harness.log, plan, nowMs, Compactions.MUCH_MEMORY);
         harness.log.compacted(result);
         assertThat(begun.slices()).isNotEmpty();
@@ -357,7 +357,7 @@ final class CompactionTest {
         compact(harness);
         assertThat(headers(harness)).hasSize(2);
         for (long from = 0; from < 8; from++) {
-            var read = (LogRead.Batches) harness.log.read(from, 1_000, 9);
+            var read = (LogReadResult.Batches) harness.log.read(from, 1_000, 9);
             BatchHeader first = BatchHeader.read(read.slices().getFirst(), 0);
             assertThat(first.baseOffset()).isEqualTo(from);
             assertThat(first.lastOffset()).isEqualTo(7);
@@ -385,7 +385,7 @@ final class CompactionTest {
         long[] left = {7};
         Compaction.Host host = new Compaction.Host() {
             @Override
-            public boolean moved(long bytes) {
+            public boolean throttle(long bytes) {
                 return --left[0] > 0;
             }
 
@@ -396,7 +396,7 @@ final class CompactionTest {
         };
         Compaction.Result result = harness.log
                 .beginCompaction(
-                        plan, nowMs, new Compaction.Means(Compactions.MUCH_MEMORY, 300, host, Compactions.HASHER))
+                        plan, nowMs, new Compaction.Context(Compactions.MUCH_MEMORY, 300, host, Compactions.HASHER))
                 .run();
         assertThat(result.isDone()).isFalse();
         assertThat(Compactions.read(harness.log, 0, 1_000)).isEqualTo(before);
@@ -404,7 +404,7 @@ final class CompactionTest {
         // A segment that leaves the log meanwhile.
         left[0] = Integer.MAX_VALUE;
         Compaction late = harness.log.beginCompaction(
-                plan, nowMs, new Compaction.Means(Compactions.MUCH_MEMORY, 300, host, Compactions.HASHER));
+                plan, nowMs, new Compaction.Context(Compactions.MUCH_MEMORY, 300, host, Compactions.HASHER));
         harness.log.advanceLogStart(20);
         for (var segment : harness.log.takeDiscarded()) {
             segment.run();

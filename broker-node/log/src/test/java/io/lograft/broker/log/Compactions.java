@@ -100,7 +100,7 @@ final class Compactions {
             PartitionLog log, CompactionPolicy.Plan plan, long nowMs, long mapBytes, int bufferBytes) {
         Compaction.Host host = new Compaction.Host() {
             @Override
-            public boolean moved(long bytes) {
+            public boolean throttle(long bytes) {
                 return true;
             }
 
@@ -109,7 +109,7 @@ final class Compactions {
                 return log.replace(replacement, nowMs);
             }
         };
-        return log.beginCompaction(plan, nowMs, new Compaction.Means(mapBytes, bufferBytes, host, HASHER));
+        return log.beginCompaction(plan, nowMs, new Compaction.Context(mapBytes, bufferBytes, host, HASHER));
     }
 
     /** A record as a consumer sees it. */
@@ -120,7 +120,7 @@ final class Compactions {
         List<Seen> seen = new ArrayList<>();
         long next = from;
         while (next < log.logEndOffset()) {
-            var read = (LogRead.Batches) log.read(next, maxBytes, log.logEndOffset());
+            var read = (LogReadResult.Batches) log.read(next, maxBytes, log.logEndOffset());
             long expected = -1;
             for (ByteBuffer slice : read.slices()) {
                 BatchReader batches = BatchReader.over(slice);

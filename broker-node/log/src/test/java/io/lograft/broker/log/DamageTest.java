@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
@@ -123,7 +123,7 @@ final class DamageTest {
     private void copyTo(FaultyFileStore target) throws IOException {
         target.createDirectory(DIRECTORY);
         for (String path : files("")) {
-            WholeFile.replace(target, path, WholeFile.read(original, path));
+            AtomicFileIo.replace(target, path, AtomicFileIo.read(original, path));
         }
     }
 
@@ -162,7 +162,7 @@ final class DamageTest {
         }
         if (older.exists(path) && !path.equals("log-start-offset-checkpoint")) {
             FaultyFileStore old = original.copy();
-            WholeFile.replace(old, path, WholeFile.read(older, path));
+            AtomicFileIo.replace(old, path, AtomicFileIo.read(older, path));
             check(old, path + ": as it was before", false);
         }
     }
@@ -235,7 +235,7 @@ final class DamageTest {
         BatchHeader header = headers.get(i);
         try {
             long from = Math.max(header.baseOffset(), logStart);
-            LogRead.Batches read = (LogRead.Batches) harness.log.read(from, 1, Long.MAX_VALUE);
+            LogReadResult.Batches read = (LogReadResult.Batches) harness.log.read(from, 1, Long.MAX_VALUE);
             byte[] bytes = Batches.bytes(read.slices().getFirst());
             byte[] expected = contents.get(i).clone();
             if (isEpoch) {

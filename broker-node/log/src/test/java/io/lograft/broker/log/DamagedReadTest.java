@@ -71,7 +71,7 @@ class DamagedReadTest {
 
     /** Reads one batch; the offset that follows it. */
     private long read(long offset, int bytesMax) throws IOException {
-        LogRead.Batches found = (LogRead.Batches) harness.log.read(offset, bytesMax, Long.MAX_VALUE);
+        LogReadResult.Batches found = (LogReadResult.Batches) harness.log.read(offset, bytesMax, Long.MAX_VALUE);
         for (ByteBuffer bytes : found.slices()) {
             assertThat(RecordBatch.at(bytes, bytes.position()).verifyCrc()).isTrue();
         }

@@ -2,9 +2,9 @@ package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.journal.JournalRelease;
+import io.lograft.broker.log.journal.JournalSpaceReclaimTask;
 import io.lograft.broker.log.journal.JournalWrite;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ final class JournalFlushes {
     private JournalFlushes() {}
 
     /** One round for each log, all in one block. Returns how many of them the journal has made durable. */
-    static int flush(Optional<LogJournal> journal, List<PartitionLog> logs) throws IOException {
+    static int flush(Optional<WriteAheadJournal> journal, List<PartitionLog> logs) throws IOException {
         List<FlushRound> rounds =
                 logs.stream().map(log -> log.beginFlush(journal)).toList();
         List<JournalWrite> writes =
@@ -32,8 +32,8 @@ final class JournalFlushes {
     }
 
     /** Frees the journal's other half, if that is due. */
-    static void release(LogJournal journal) throws IOException {
-        JournalRelease release = journal.beginRelease().orElse(null);
+    static void release(WriteAheadJournal journal) throws IOException {
+        JournalSpaceReclaimTask release = journal.beginRelease().orElse(null);
         if (release != null) {
             for (boolean hasMore = true; hasMore; ) {
                 hasMore = release.forceNext();

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.move.FutureReplicas;
-import io.lograft.broker.log.move.ReplicaCopy;
+import io.lograft.broker.log.move.ReplicaFileCopier;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import java.util.TreeMap;
 final class JournalLife {
     private static final LogConfig CONFIG = Compactions.compacted(LogHarness.SMALL.withSegmentBytes(4_096), 0);
     /** Three blocks with entries fit into each half. */
-    private static final int JOURNAL_BYTES = 2 * LogJournal.SIZE_BYTES_MIN;
+    private static final int JOURNAL_BYTES = 2 * WriteAheadJournal.SIZE_BYTES_MIN;
 
     private static final long NOW_MS = 1_000_000;
     private static final int KEYS = 5;
@@ -69,7 +69,7 @@ final class JournalLife {
     private final List<Account> all = List.of(first, second, third);
     private final Random random = new Random(5);
     private LogDirectory directory;
-    private LogJournal journal;
+    private WriteAheadJournal journal;
     private int journaledRounds;
 
     JournalLife(FileStore store) {
@@ -189,7 +189,7 @@ final class JournalLife {
     private void writeMuch(Account account) throws IOException {
         account.log.reconfigure(CONFIG.withSegmentBytes(1 << 20));
         write(3, all);
-        append(account, JournalLink.ROUND_BYTES_MAX);
+        append(account, PartitionJournalLink.ROUND_BYTES_MAX);
         flush(List.of(account));
     }
 
@@ -240,7 +240,7 @@ final class JournalLife {
         account.log.advanceLogStart(account.keptFrom);
         flush(List.of(account));
         account.log.tick(NOW_MS);
-        for (Deletion segment : account.log.takeDiscarded()) {
+        for (FileDeletionTask segment : account.log.takeDiscarded()) {
             segment.run();
         }
     }
@@ -273,7 +273,8 @@ final class JournalLife {
     }
 
     private static void copy(Account account, FileStore from, FileStore to) throws IOException {
-        new ReplicaCopy(new ReplicaCopy.Route(account.name, LogHarness.ID, from, to), bytes -> true).finish(false);
+        new ReplicaFileCopier(new ReplicaFileCopier.Route(account.name, LogHarness.ID, from, to), bytes -> true)
+                .finish(false);
         new FutureReplicas(to).promote(account.name, LogHarness.ID, account.name);
     }
 

@@ -3,12 +3,12 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
-import io.lograft.broker.log.io.DeletedTrees;
+import io.lograft.broker.log.io.DeferredDirectoryDeleter;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.NioFileStore;
-import io.lograft.broker.log.io.WholeFile;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -93,7 +93,7 @@ final class LogDirectoryTest {
         directory.recordIdentity(identity);
         store.crash(Loss.ALL, 0);
         assertThat(opened().identity()).contains(identity);
-        WholeFile.replace(store, "meta.properties", "version=1\n".getBytes(StandardCharsets.UTF_8));
+        AtomicFileIo.replace(store, "meta.properties", "version=1\n".getBytes(StandardCharsets.UTF_8));
         store.crash(Loss.ALL, 0);
         assertThatThrownBy(this::opened).hasMessageContaining("cluster.id is missing");
     }
@@ -170,8 +170,8 @@ final class LogDirectoryTest {
         directory.createPartition(A, ID, FlushMode.COMMIT, LogHarness.SMALL).abandon();
         directory.deletePartition(A, ID);
         assertThat(directory.partitions()).isEmpty();
-        assertThat(new DeletedTrees(store).delete(() -> false)).isEqualTo(2);
-        assertThat(new DeletedTrees(store).delete(() -> false)).isZero();
+        assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isEqualTo(2);
+        assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isZero();
         assertThat(store.list("")).noneMatch(name -> name.startsWith("a-b"));
         assertThat(store.openFiles()).isEmpty();
     }
@@ -189,7 +189,7 @@ final class LogDirectoryTest {
             directory.deletePartition(name, id);
             assertThat(directory.partitions()).isEmpty();
         }
-        assertThat(new DeletedTrees(store).delete(() -> false)).isEqualTo(3);
+        assertThat(new DeferredDirectoryDeleter(store).delete(() -> false)).isEqualTo(3);
     }
 
     @Test
@@ -230,13 +230,13 @@ final class LogDirectoryTest {
         LogDirectory directory = opened();
         directory.checkpoint(Map.of(A, new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(50, 0), 40, 30)));
         store.crash(Loss.ALL, 0);
-        assertThat(WholeFile.read(store, "recovery-point-offset-checkpoint"))
+        assertThat(AtomicFileIo.read(store, "recovery-point-offset-checkpoint"))
                 .asString()
                 .matches("0\n1\na-b 3 50\ncrc [0-9a-f]{8}\n");
-        assertThat(WholeFile.read(store, "replication-offset-checkpoint"))
+        assertThat(AtomicFileIo.read(store, "replication-offset-checkpoint"))
                 .asString()
                 .matches("0\n1\na-b 3 40\ncrc [0-9a-f]{8}\n");
-        assertThat(WholeFile.read(store, "log-start-offset-checkpoint"))
+        assertThat(AtomicFileIo.read(store, "log-start-offset-checkpoint"))
                 .asString()
                 .matches("0\n1\na-b 3 30\ncrc [0-9a-f]{8}\n");
         LogDirectory again = opened();

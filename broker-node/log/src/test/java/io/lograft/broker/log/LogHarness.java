@@ -82,7 +82,7 @@ final class LogHarness {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         long next = offset;
         while (next < log.logEndOffset()) {
-            var read = (LogRead.Batches) log.read(next, maxBytes, log.logEndOffset());
+            var read = (LogReadResult.Batches) log.read(next, maxBytes, log.logEndOffset());
             assertThat(read.nextOffset()).isGreaterThan(next);
             int size = 0;
             for (ByteBuffer slice : read.slices()) {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
-import io.lograft.broker.log.io.WholeFile;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicPartition;
@@ -31,7 +31,7 @@ final class LogJournalTest {
     private final FaultyFileStore store = new FaultyFileStore();
     private final List<PartitionLog> logs = new ArrayList<>();
     private LogDirectory directory;
-    private LogJournal journal;
+    private WriteAheadJournal journal;
     private long forcesBefore;
 
     @BeforeEach
@@ -221,7 +221,8 @@ final class LogJournalTest {
             assertThat(second.wasRepaired(name(0))).isTrue();
             assertThat(second.openPartition(name(0), LogConfig.DEFAULTS, 0).logEndOffset())
                     .isEqualTo(2);
-            assertThat(WholeFile.readText(disk, new KeptLogs(disk).list().getFirst() + "/00000000000000000000.log"))
+            assertThat(AtomicFileIo.readText(
+                            disk, new TruncatedLogArchive(disk).list().getFirst() + "/00000000000000000000.log"))
                     .contains("fourth");
         }
     }
@@ -354,6 +355,6 @@ final class LogJournalTest {
     }
 
     private String journalText() throws IOException {
-        return new String(WholeFile.read(store, journalName()), StandardCharsets.ISO_8859_1);
+        return new String(AtomicFileIo.read(store, journalName()), StandardCharsets.ISO_8859_1);
     }
 }

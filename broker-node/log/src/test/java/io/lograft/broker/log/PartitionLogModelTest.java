@@ -145,8 +145,8 @@ final class PartitionLogModelTest {
         long from = logStart + random.nextLong(end() - logStart + 1);
         int maxBytes = 1 + random.nextInt(1500);
         assertThat(harness.readFrom(from, maxBytes)).isEqualTo(modelFrom(from));
-        assertThat(log.read(logStart - 1, 10, end())).isInstanceOf(LogRead.OutOfRange.class);
-        assertThat(log.read(end() + 1, 10, end())).isInstanceOf(LogRead.OutOfRange.class);
+        assertThat(log.read(logStart - 1, 10, end())).isInstanceOf(LogReadResult.OutOfRange.class);
+        assertThat(log.read(end() + 1, 10, end())).isInstanceOf(LogReadResult.OutOfRange.class);
     }
 
     private long end() {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
+import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.SequenceCheck;
@@ -126,10 +126,10 @@ final class PartitionLogTest {
         LogHarness harness = harness(LogHarness.SMALL);
         ByteBuffer batch = Batches.of(500, "a", "b");
         harness.append(batch, 1, 900);
-        var read = (LogRead.Batches) harness.log.read(1, 1, 2);
+        var read = (LogReadResult.Batches) harness.log.read(1, 1, 2);
         assertThat(read.slices()).hasSize(1);
         harness.log.tick(900 + LogHarness.SMALL.tail().age().toMillis() + 1);
-        var later = (LogRead.Batches) harness.log.read(1, 1, 2);
+        var later = (LogReadResult.Batches) harness.log.read(1, 1, 2);
         byte[] before = Batches.bytes(later.slices().getFirst());
         assertThat(before).isEqualTo(Batches.bytes(read.slices().getFirst()));
         batch.put(70, (byte) 99);
@@ -145,16 +145,17 @@ final class PartitionLogTest {
             for (int i = 0; i < 4; i++) {
                 harness.append(Batches.of(500, "a", "b"), 1, 900);
             }
-            assertThat(((LogRead.Batches) harness.log.read(1, 4096, 5)).nextOffset())
+            assertThat(((LogReadResult.Batches) harness.log.read(1, 4096, 5)).nextOffset())
                     .isEqualTo(4);
-            assertThat(((LogRead.Batches) harness.log.read(4, 4096, 5)).slices())
+            assertThat(((LogReadResult.Batches) harness.log.read(4, 4096, 5)).slices())
                     .isEmpty();
-            assertThat(((LogRead.Batches) harness.log.read(4, 4096, 5)).nextOffset())
+            assertThat(((LogReadResult.Batches) harness.log.read(4, 4096, 5)).nextOffset())
                     .isEqualTo(4);
-            assertThat(((LogRead.Batches) harness.log.read(0, 1, 8)).nextOffset())
+            assertThat(((LogReadResult.Batches) harness.log.read(0, 1, 8)).nextOffset())
                     .isEqualTo(2);
-            assertThat(((LogRead.Batches) harness.log.read(8, 1, 8)).slices()).isEmpty();
-            assertThat(harness.log.read(9, 1, 8)).isEqualTo(new LogRead.OutOfRange(0, 8));
+            assertThat(((LogReadResult.Batches) harness.log.read(8, 1, 8)).slices())
+                    .isEmpty();
+            assertThat(harness.log.read(9, 1, 8)).isEqualTo(new LogReadResult.OutOfRange(0, 8));
         }
     }
 
@@ -337,7 +338,7 @@ final class PartitionLogTest {
         }
         assertThat(harness.log.advanceLogStart(25)).isTrue();
         assertThat(harness.log.advanceLogStart(25)).isFalse();
-        assertThat(harness.log.read(24, 10, 30)).isEqualTo(new LogRead.OutOfRange(25, 30));
+        assertThat(harness.log.read(24, 10, 30)).isEqualTo(new LogReadResult.OutOfRange(25, 30));
         assertThat(harness.log.segments().getFirst().baseOffset()).isLessThanOrEqualTo(25);
         for (var segment : harness.log.takeDiscarded()) {
             segment.run();
@@ -360,9 +361,9 @@ final class PartitionLogTest {
         }
         harness.flush();
         assertThat(harness.log.advanceLogStart(25)).isTrue();
-        List<Deletion> discarded = harness.log.takeDiscarded();
+        List<FileDeletionTask> discarded = harness.log.takeDiscarded();
         assertThat(discarded).isNotEmpty();
-        for (Deletion segment : discarded) {
+        for (FileDeletionTask segment : discarded) {
             segment.run();
         }
         assertThat(disk.list(LogHarness.NAME.toString())).noneMatch(name -> name.endsWith(".deleted"));

@@ -8,11 +8,11 @@ import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.config.TailBudget;
-import io.lograft.broker.log.config.TailConfig;
+import io.lograft.broker.log.config.LogTailCacheBudget;
+import io.lograft.broker.log.config.LogTailCacheConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.move.FutureReplicas;
-import io.lograft.broker.log.move.ReplicaCopy;
+import io.lograft.broker.log.move.ReplicaFileCopier;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.record.BatchReader;
@@ -186,7 +186,8 @@ final class TransactionLogTest {
 
     @Test
     void anAbortedBatchThatCompactionHasRemovedIsNotReadFromMemory() throws IOException {
-        TailConfig lasting = new TailConfig(1 << 20, Duration.ofDays(1_000), new TailBudget(1 << 20));
+        LogTailCacheConfig lasting =
+                new LogTailCacheConfig(1 << 20, Duration.ofDays(1_000), new LogTailCacheBudget(1 << 20));
         harness = LogHarness.created(new FaultyFileStore(), CONFIG.withTail(lasting));
         transact(A, 1, Outcome.ABORT, "a", "aborted");
         transact(A, 2, Outcome.COMMIT, "b", "committed");
@@ -309,8 +310,8 @@ final class TransactionLogTest {
         append(Transactions.batch(B, 0, 0, "k", "aborted during the move"));
         roll();
         FaultyFileStore target = new FaultyFileStore();
-        ReplicaCopy copy =
-                new ReplicaCopy(new ReplicaCopy.Route(LogHarness.NAME, LogHarness.ID, store, target), bytes -> true);
+        ReplicaFileCopier copy = new ReplicaFileCopier(
+                new ReplicaFileCopier.Route(LogHarness.NAME, LogHarness.ID, store, target), bytes -> true);
         assertThat(copy.round(Map.of(0L, harness.log.sizeBytes()))).isPositive();
         append(Transactions.marker(B, 1, ABORT, 0));
         transact(A, 1, COMMIT, "k", "committed");

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.fail;
 import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FaultyFileStore.PowerCut;
+import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.record.BatchHeader;
@@ -188,7 +188,7 @@ final class TransactionModelTest {
             boolean deletes = cleanup == Cleanup.DELETE || (cleanup == Cleanup.BOTH && random.nextInt(4) == 0);
             if (deletes) {
                 harness.log.advanceLogStart(Math.min(highWatermark, harness.log.logStartOffset() + random.nextInt(15)));
-                for (Deletion segment : harness.log.takeDiscarded()) {
+                for (FileDeletionTask segment : harness.log.takeDiscarded()) {
                     segment.run();
                 }
             } else if (cleanup != Cleanup.NONE) {

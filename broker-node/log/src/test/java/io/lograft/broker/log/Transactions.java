@@ -46,7 +46,7 @@ final class Transactions {
         for (long next = from; next < end; ) {
             CommittedRead read =
                     log.readCommitted(next, new ReadLimit(maxBytes, Integer.MAX_VALUE), end, ReadCache.unshared());
-            LogRead.Batches batches = (LogRead.Batches) read.read();
+            LogReadResult.Batches batches = (LogReadResult.Batches) read.read();
             if (batches.nextOffset() == next) {
                 // The batch reaches over the end.
                 break;
@@ -57,7 +57,7 @@ final class Transactions {
         return seen.stream().filter(record -> record.offset() >= from).toList();
     }
 
-    private static void filter(LogRead.Batches batches, List<AbortedTransaction> aborted, List<Seen> seen) {
+    private static void filter(LogReadResult.Batches batches, List<AbortedTransaction> aborted, List<Seen> seen) {
         Set<Long> skipped = new HashSet<>();
         for (ByteBuffer slice : batches.slices()) {
             for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {
@@ -90,7 +90,7 @@ final class Transactions {
         long start = leader.logStartOffset();
         follower.startOver(start, leader.compactionCheckpoint().tombstonesGoneBelow(), leader.producersBelow(start));
         while (follower.logEndOffset() < leader.logEndOffset()) {
-            var read = (LogRead.Batches) leader.read(follower.logEndOffset(), 400, Long.MAX_VALUE);
+            var read = (LogReadResult.Batches) leader.read(follower.logEndOffset(), 400, Long.MAX_VALUE);
             for (ByteBuffer slice : read.slices()) {
                 assertThat(follower.appendAsFollower(slice, nowMs)).isInstanceOf(AppendResult.Appended.class);
             }

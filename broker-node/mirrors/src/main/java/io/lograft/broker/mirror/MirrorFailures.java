@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.broker.access.RefusedException;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
 
@@ -9,24 +9,24 @@ import io.lograft.model.FutureErrors;
 public final class MirrorFailures {
     private MirrorFailures() {}
 
-    public static RefusedException ofSource(String message) {
-        return new RefusedException(ErrorCode.MIRROR_SOURCE_FAILED, message);
+    public static RequestFailedException ofSource(String message) {
+        return new RequestFailedException(ErrorCode.MIRROR_SOURCE_FAILED, message);
     }
 
-    public static RefusedException of(CommandReply refusal) {
-        return new RefusedException(refusal.error(), refusal.message());
+    public static RequestFailedException of(MetadataCommandReply refusal) {
+        return new RequestFailedException(refusal.error(), refusal.message());
     }
 
     /** Returns why a future failed. An unexpected exception counts as an unusable response of the source. */
-    public static RefusedException of(Throwable thrown) {
+    public static RequestFailedException of(Throwable thrown) {
         Throwable cause = FutureErrors.unwrap(thrown);
-        return cause instanceof RefusedException known
+        return cause instanceof RequestFailedException known
                 ? known
                 : ofSource("the source's answer is not usable: " + cause);
     }
 
-    /** Throws a refusal as a {@link RefusedException}. */
-    public static void check(CommandReply reply) {
+    /** Throws a refusal as a {@link RequestFailedException}. */
+    public static void check(MetadataCommandReply reply) {
         if (!reply.isOk()) {
             throw of(reply);
         }

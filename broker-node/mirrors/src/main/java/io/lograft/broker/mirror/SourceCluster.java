@@ -2,7 +2,7 @@ package io.lograft.broker.mirror;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * The cluster that a mirror copies. For one thread, on which the futures complete during {@link #poll}. Every future
- * completes in limited time, or fails with a {@link RefusedException}. Brokers are known by the last {@link #view}.
+ * completes in limited time, or fails with a {@link RequestFailedException}. Brokers are known by the last
+ * {@link #view}.
  */
 public interface SourceCluster extends AutoCloseable {
 
@@ -75,16 +76,17 @@ public interface SourceCluster extends AutoCloseable {
     record Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials) {}
 
     /** Fetches the source's metadata for all topics. */
-    CompletableFuture<SourceView> view();
+    CompletableFuture<SourceClusterMetadata> view();
 
     /** Fetches the source's metadata for these topics. */
-    CompletableFuture<SourceView> view(Collection<String> topics);
+    CompletableFuture<SourceClusterMetadata> view(Collection<String> topics);
 
     /**
      * Fetches records, with one result for each read. Never fails. The first batch is returned even if it exceeds the
      * limit.
      */
-    CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(int broker, List<Read> reads, int waitMs, int bytesMax);
+    CompletableFuture<Map<TopicPartition, MirrorFetchResult>> fetch(
+            int broker, List<Read> reads, int waitMs, int bytesMax);
 
     CompletableFuture<Map<TopicPartition, Long>> offsets(int broker, Collection<TopicPartition> partitions, Edge edge);
 

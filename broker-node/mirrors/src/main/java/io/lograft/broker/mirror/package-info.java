@@ -1,11 +1,12 @@
 /**
  * The logic of mirrors, which copy another cluster's topics and preserve their offsets. Pure.
  *
- * <p>{@link io.lograft.broker.mirror.PartitionCopy} decides what one partition fetches and appends, and when it must
- * stop. {@link io.lograft.broker.mirror.TopicPlan} decides which topics are created or changed, and
- * {@link io.lograft.broker.mirror.GroupOffsetPolicy} which offsets are committed, once
- * {@link io.lograft.broker.mirror.OffsetBarrier} lets them pass. {@link io.lograft.broker.mirror.ChangeOver} makes the
- * topics writable, and {@link io.lograft.broker.mirror.ChangeOverUndo} cleans up if it fails or its broker dies.
+ * <p>{@link io.lograft.broker.mirror.MirrorPartitionCore} decides what one partition fetches and appends, and when it
+ * must stop. {@link io.lograft.broker.mirror.MirrorTopicPlan} decides which topics are created or changed, and
+ * {@link io.lograft.broker.mirror.MirrorOffsetCommitPolicy} which offsets are committed, once
+ * {@link io.lograft.broker.mirror.MirrorOffsetBarrier} lets them pass.
+ * {@link io.lograft.broker.mirror.MirrorChangeOver} makes the topics writable, and
+ * {@link io.lograft.broker.mirror.MirrorChangeOverUndo} cleans up if it fails or its broker dies.
  * {@link io.lograft.broker.mirror.SourceCluster} is the port to the source. Package {@code mirror.runtime} is the
  * shell.
  */

@@ -26,7 +26,7 @@ final class CopiedGapsTest {
         assertThat(broker.replica().gaps()).isEqualTo(GAPS);
         assertThat(broker.log().logEndOffset()).isEqualTo(3);
 
-        electWith(LINK.in(TopicLink.State.FAILED_OVER, List.of(3L)));
+        electWith(LINK.withState(TopicLink.State.FAILED_OVER, List.of(3L)));
         assertThat(broker.log().logEndOffset()).isEqualTo(GAPS.floor());
     }
 

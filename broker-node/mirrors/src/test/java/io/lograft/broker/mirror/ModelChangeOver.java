@@ -1,12 +1,12 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.broker.mirror.ChangeOverEvent.Access;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.mirror.MirrorChangeOverEvent.Access;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -73,31 +73,31 @@ final class ModelChangeOver {
 
     /** One run of a core, which a test can leave at any step, as a broker that dies does. */
     final class Run {
-        private final ChangeOverCore core;
-        private ChangeOverEffect effect;
+        private final MirrorChangeOverCore core;
+        private MirrorChangeOverEffect effect;
 
-        private Run(ChangeOverCore core) {
+        private Run(MirrorChangeOverCore core) {
             this.core = core;
-            on(new ChangeOverEvent.Done());
+            on(new MirrorChangeOverEvent.Done());
         }
 
-        void on(ChangeOverEvent event) {
+        void on(MirrorChangeOverEvent event) {
             effect = core.on(event, image(), nowMs);
         }
 
         /** Carries out the next effect, and does not tell the core. */
-        ChangeOverEvent act() {
-            ChangeOverEvent event = carryOut(effect);
+        MirrorChangeOverEvent act() {
+            MirrorChangeOverEvent event = carryOut(effect);
             metadata.check();
             return event;
         }
 
         boolean isOver() {
-            return effect instanceof ChangeOverEffect.Succeed || effect instanceof ChangeOverEffect.Fail;
+            return effect instanceof MirrorChangeOverEffect.Succeed || effect instanceof MirrorChangeOverEffect.Fail;
         }
 
         /** Stops before the first such effect. */
-        Run until(Predicate<ChangeOverEffect> isNext) {
+        Run until(Predicate<MirrorChangeOverEffect> isNext) {
             for (int step = 0; !isNext.test(effect); step++) {
                 if (step > STEPS_MAX) {
                     throw new AssertionError("the run does not end");
@@ -109,15 +109,15 @@ final class ModelChangeOver {
 
         List<String> notes() {
             until(any -> isOver());
-            if (effect instanceof ChangeOverEffect.Fail(RefusedException cause)) {
+            if (effect instanceof MirrorChangeOverEffect.Fail(RequestFailedException cause)) {
                 throw cause;
             }
-            return ((ChangeOverEffect.Succeed) effect).notes();
+            return ((MirrorChangeOverEffect.Succeed) effect).notes();
         }
 
-        RefusedException failure() {
+        RequestFailedException failure() {
             until(any -> isOver());
-            return ((ChangeOverEffect.Fail) effect).cause();
+            return ((MirrorChangeOverEffect.Fail) effect).cause();
         }
     }
 
@@ -130,12 +130,13 @@ final class ModelChangeOver {
     }
 
     private Run run(boolean isFailover, String... topics) {
-        ChangeOver.Request request = new ChangeOver.Request(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
-        return new Run(new ChangeOver(request, image(), ++lastId, FuzzedBroker.SELF));
+        MirrorChangeOver.Request request =
+                new MirrorChangeOver.Request(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
+        return new Run(new MirrorChangeOver(request, image(), ++lastId, FuzzedBroker.SELF));
     }
 
     Run undo() {
-        return new Run(ChangeOverUndo.ofAbandoned(progress(), ++lastId, FuzzedBroker.OTHER));
+        return new Run(MirrorChangeOverUndo.ofAbandoned(progress(), ++lastId, FuzzedBroker.OTHER));
     }
 
     /** What the cluster does by itself after a broker has died. */
@@ -145,47 +146,49 @@ final class ModelChangeOver {
         }
     }
 
-    private ChangeOverEvent carryOut(ChangeOverEffect effect) {
+    private MirrorChangeOverEvent carryOut(MirrorChangeOverEffect effect) {
         return switch (effect) {
-            case ChangeOverEffect.Wait(long ms) -> {
+            case MirrorChangeOverEffect.Wait(long ms) -> {
                 nowMs += ms;
-                yield new ChangeOverEvent.Done();
+                yield new MirrorChangeOverEvent.Done();
             }
-            case ChangeOverEffect.Submit submit -> submit(submit.changes());
-            case ChangeOverEffect.Survey survey ->
-                new ChangeOverEvent.Surveyed(TOPICS.stream().map(this::report).toList(), true);
-            case ChangeOverEffect.SkipSchemaIds(int count) -> {
+            case MirrorChangeOverEffect.Submit submit -> submit(submit.changes());
+            case MirrorChangeOverEffect.CollectProgress survey ->
+                new MirrorChangeOverEvent.ProgressCollected(
+                        TOPICS.stream().map(this::report).toList(), true);
+            case MirrorChangeOverEffect.SkipSchemaIds(int count) -> {
                 schemaJumpCount += count;
-                yield new ChangeOverEvent.Done();
+                yield new MirrorChangeOverEvent.Done();
             }
-            case ChangeOverEffect.Succeed over -> throw new AssertionError(over);
-            case ChangeOverEffect.Fail over -> throw new AssertionError(over);
-            case ChangeOverEffect any
-            when isSourceDown -> new ChangeOverEvent.Failed(MirrorFailures.ofSource("the source is down"));
-            case ChangeOverEffect.SyncTopics sync ->
-                new ChangeOverEvent.TopicsSynced(
+            case MirrorChangeOverEffect.Succeed over -> throw new AssertionError(over);
+            case MirrorChangeOverEffect.Fail over -> throw new AssertionError(over);
+            case MirrorChangeOverEffect any
+            when isSourceDown -> new MirrorChangeOverEvent.Failed(MirrorFailures.ofSource("the source is down"));
+            case MirrorChangeOverEffect.SyncTopics sync ->
+                new MirrorChangeOverEvent.TopicsSynced(
                         copied.stream()
                                 .filter(name ->
                                         !TOPICS.contains(name) || link(name).isReadOnly())
                                 .toList(),
                         skipped,
                         List.of());
-            case ChangeOverEffect.CopyOffsets copy -> new ChangeOverEvent.OffsetsCopied(Optional.empty(), List.of());
-            case ChangeOverEffect.ReadAccess read -> {
+            case MirrorChangeOverEffect.CopyOffsets copy ->
+                new MirrorChangeOverEvent.OffsetsCopied(Optional.empty(), List.of());
+            case MirrorChangeOverEffect.ReadAccess read -> {
                 SortedMap<String, Access> access = new TreeMap<>();
                 read.topics()
                         .forEach(topic ->
                                 access.put(topic, frozen.contains(topic) ? Access.READ_ONLY : Access.WRITABLE));
-                yield new ChangeOverEvent.AccessRead(access);
+                yield new MirrorChangeOverEvent.AccessRead(access);
             }
-            case ChangeOverEffect.SetReadOnly set -> alter(set);
-            case ChangeOverEffect.ReadEnds read ->
-                new ChangeOverEvent.EndsRead(
+            case MirrorChangeOverEffect.SetReadOnly set -> alter(set);
+            case MirrorChangeOverEffect.ReadEnds read ->
+                new MirrorChangeOverEvent.EndsRead(
                         ends(read.topics(), isTransactionOpen ? 0 : sourceEnd), ends(read.topics(), sourceEnd));
         };
     }
 
-    private ChangeOverEvent alter(ChangeOverEffect.SetReadOnly set) {
+    private MirrorChangeOverEvent alter(MirrorChangeOverEffect.SetReadOnly set) {
         SortedMap<String, String> refusals = new TreeMap<>();
         if (!mayAlter) {
             set.topics().forEach(topic -> refusals.put(topic, "no right to alter " + topic));
@@ -194,21 +197,22 @@ final class ModelChangeOver {
         } else {
             frozen.removeAll(set.topics());
         }
-        return new ChangeOverEvent.Altered(refusals);
+        return new MirrorChangeOverEvent.Altered(refusals);
     }
 
-    private ChangeOverEvent submit(List<MirrorChange> changes) {
+    private MirrorChangeOverEvent submit(List<MirrorChange> changes) {
         for (MirrorChange change : changes) {
-            CommandReply reply =
-                    isQuorumDown ? CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller") : change(change);
+            MetadataCommandReply reply = isQuorumDown
+                    ? MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller")
+                    : change(change);
             if (!reply.isOk()) {
-                return new ChangeOverEvent.Failed(MirrorFailures.of(reply));
+                return new MirrorChangeOverEvent.Failed(MirrorFailures.of(reply));
             }
         }
-        return new ChangeOverEvent.Done();
+        return new MirrorChangeOverEvent.Done();
     }
 
-    CommandReply change(MirrorChange change) {
+    MetadataCommandReply change(MirrorChange change) {
         MetadataCommand command = new MetadataCommand.AlterMirror(change);
         if (command.neededVersion() > image().metadataVersion()) {
             throw new AssertionError(change + " needs a later metadata version");
@@ -216,9 +220,11 @@ final class ModelChangeOver {
         return metadata.submit(command).join();
     }
 
-    private CopyReport report(String topic) {
-        String state = link(topic).state() == TopicLink.State.MIRRORING ? CopyReport.MIRRORING : CopyReport.STOPPED;
-        return new CopyReport(new TopicPartition(topic, 0), state, END, sourceEnd, 0, "");
+    private MirrorPartitionReport report(String topic) {
+        String state = link(topic).state() == TopicLink.State.MIRRORING
+                ? MirrorPartitionReport.MIRRORING
+                : MirrorPartitionReport.STOPPED;
+        return new MirrorPartitionReport(new TopicPartition(topic, 0), state, END, sourceEnd, 0, "");
     }
 
     private static SortedMap<TopicPartition, Long> ends(SortedSet<String> topics, long end) {

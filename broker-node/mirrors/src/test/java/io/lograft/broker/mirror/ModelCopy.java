@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A {@link PartitionCopy} with a log in memory, whose appends are committed, refused or lost when a test says so. */
+/**
+ * A {@link MirrorPartitionCore} with a log in memory, whose appends are committed, refused or lost when a test says so.
+ */
 final class ModelCopy {
     final List<TopicLink.Gap> gaps = new ArrayList<>();
     final List<String> failures = new ArrayList<>();
@@ -25,8 +27,8 @@ final class ModelCopy {
 
     private final ModelSource source;
     private final List<RecordBatch> log = new ArrayList<>();
-    private final Deque<CopyEvent> outcomes = new ArrayDeque<>();
-    private PartitionCopy copy;
+    private final Deque<MirrorPartitionEvent> outcomes = new ArrayDeque<>();
+    private MirrorPartitionCore copy;
     private long start;
     private long committed;
     private long nowMs;
@@ -42,22 +44,22 @@ final class ModelCopy {
         log.removeIf(batch -> !hasAll && batch.baseOffset() >= committed);
         committed = end();
         outcomes.clear();
-        copy = new PartitionCopy(nowMs);
-        on(new CopyEvent.Wanted(true));
+        copy = new MirrorPartitionCore(nowMs);
+        on(new MirrorPartitionEvent.Wanted(true));
     }
 
     /** Opens and reads, as far as the copy asks for it. */
     void read(int batchCount) {
         nowMs += 100;
-        if (copy.needsOwnTail(nowMs)) {
-            OwnTail tail = OwnTail.find(
+        if (copy.needsLocalTail(nowMs)) {
+            MirrorLocalLogTail tail = MirrorLocalLogTail.find(
                     start,
                     end(),
                     offset -> log.stream()
                             .filter(batch -> batch.nextOffset() > offset)
                             .findFirst()
                             .orElseThrow());
-            on(new CopyEvent.Opened(
+            on(new MirrorPartitionEvent.Opened(
                     tail,
                     isCompacted,
                     keepsRecords,
@@ -65,8 +67,8 @@ final class ModelCopy {
                     storedAtMs.map(atMs -> nowMs - atMs).orElse(0L)));
         }
         copy.nextRead().ifPresent(place -> {
-            on(new CopyEvent.ReadSent());
-            on(new CopyEvent.Answered(source.fetch(place, batchCount)));
+            on(new MirrorPartitionEvent.ReadSent());
+            on(new MirrorPartitionEvent.Fetched(source.fetch(place, batchCount)));
         });
         if (copy.hasNewerTime(storedAtMs.map(atMs -> nowMs - atMs), nowMs)) {
             storedAtMs = Optional.of(nowMs - copy.lag().incompleteMillis(nowMs));
@@ -75,8 +77,8 @@ final class ModelCopy {
 
     void commit() {
         if (!outcomes.isEmpty()) {
-            CopyEvent outcome = outcomes.remove();
-            if (outcome instanceof CopyEvent.Appended(long nextOffset)) {
+            MirrorPartitionEvent outcome = outcomes.remove();
+            if (outcome instanceof MirrorPartitionEvent.Appended(long nextOffset)) {
                 committed = nextOffset;
             }
             on(outcome);
@@ -84,38 +86,38 @@ final class ModelCopy {
     }
 
     void pause(long ms) {
-        on(new CopyEvent.Wanted(false));
+        on(new MirrorPartitionEvent.Wanted(false));
         nowMs += ms;
-        on(new CopyEvent.Wanted(true));
+        on(new MirrorPartitionEvent.Wanted(true));
     }
 
     /** Runs without faults, for longer than the copy doubts a finding. */
     void settle() {
-        for (long untilMs = nowMs + 2 * PartitionCopy.DOUBT_MS; nowMs < untilMs; ) {
+        for (long untilMs = nowMs + 2 * MirrorPartitionCore.CONFIRM_FAILURE_MS; nowMs < untilMs; ) {
             read(50);
             commit();
         }
     }
 
-    void on(CopyEvent event) {
-        List<CopyEffect> effects = new ArrayList<>();
+    void on(MirrorPartitionEvent event) {
+        List<MirrorPartitionEffect> effects = new ArrayList<>();
         copy.on(event, nowMs, effects);
-        for (CopyEffect effect : effects) {
+        for (MirrorPartitionEffect effect : effects) {
             switch (effect) {
-                case CopyEffect.Append(List<RecordBatch> batches) -> append(batches);
-                case CopyEffect.AdvanceLogStart(long offset) -> {
+                case MirrorPartitionEffect.Append(List<RecordBatch> batches) -> append(batches);
+                case MirrorPartitionEffect.AdvanceLogStart(long offset) -> {
                     assertThat(offset).isLessThanOrEqualTo(committed);
                     start = Math.max(start, offset);
                 }
-                case CopyEffect.ReportGap(TopicLink.Gap gap) -> gaps.add(gap);
-                case CopyEffect.ReportFailure(String reason) -> failures.add(reason);
+                case MirrorPartitionEffect.ReportGap(TopicLink.Gap gap) -> gaps.add(gap);
+                case MirrorPartitionEffect.ReportFailure(String reason) -> failures.add(reason);
             }
         }
     }
 
     private void append(List<RecordBatch> batches) {
         if (isDiskFull || batches.getFirst().baseOffset() != end()) {
-            outcomes.add(new CopyEvent.AppendRefused(isDiskFull ? "DISK_FULL" : "OFFSET_OUT_OF_RANGE"));
+            outcomes.add(new MirrorPartitionEvent.AppendRefused(isDiskFull ? "DISK_FULL" : "OFFSET_OUT_OF_RANGE"));
             return;
         }
         for (RecordBatch batch : batches) {
@@ -124,10 +126,10 @@ final class ModelCopy {
                     .isEmpty();
             log.add(batch);
         }
-        outcomes.add(new CopyEvent.Appended(end()));
+        outcomes.add(new MirrorPartitionEvent.Appended(end()));
     }
 
-    PartitionCopy core() {
+    MirrorPartitionCore core() {
         return copy;
     }
 

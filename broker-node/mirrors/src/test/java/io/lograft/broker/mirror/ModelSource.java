@@ -113,16 +113,16 @@ public final class ModelSource {
     }
 
     /** Up to so many batches, and the beginning of the next. */
-    public SourceAnswer fetch(PartitionCopy.Place place, int batchCount) {
+    public MirrorFetchResult fetch(MirrorPartitionCore.FetchPosition place, int batchCount) {
         if (place.offset() < start) {
-            return new SourceAnswer.OutOfRange(start);
+            return new MirrorFetchResult.OutOfRange(start);
         }
         long epochEnd = epochStarts.getOrDefault(place.lastEpoch() + 1, end);
         if (place.lastEpoch() >= 0 && epochEnd < place.offset()) {
-            return new SourceAnswer.Diverged(epochEnd);
+            return new MirrorFetchResult.Diverged(epochEnd);
         }
         if (place.offset() > end) {
-            return new SourceAnswer.OutOfRange(start);
+            return new MirrorFetchResult.OutOfRange(start);
         }
         List<RecordBatch> batches = log.stream()
                 .filter(batch -> batch.nextOffset() > place.offset() && batch.baseOffset() < stableOffset())
@@ -132,11 +132,11 @@ public final class ModelSource {
                 batches.stream().mapToInt(RecordBatch::sizeBytes).sum());
         batches.forEach(batch -> bytes.put(batch.bytes()));
         bytes.limit(bytes.position() - (batches.size() > batchCount ? 5 : 0)).rewind();
-        List<SourceAnswer.Aborted> aborted = abortedFirstToMarker.entrySet().stream()
+        List<MirrorFetchResult.Aborted> aborted = abortedFirstToMarker.entrySet().stream()
                 .filter(transaction -> transaction.getValue() >= place.offset())
-                .map(transaction -> new SourceAnswer.Aborted(PRODUCER, transaction.getKey()))
+                .map(transaction -> new MirrorFetchResult.Aborted(PRODUCER, transaction.getKey()))
                 .toList();
-        return new SourceAnswer.Records(bytes, aborted, start, stableOffset(), end);
+        return new MirrorFetchResult.Records(bytes, aborted, start, stableOffset(), end);
     }
 
     public long stableOffset() {

@@ -5,13 +5,13 @@ import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.budget.Budgets;
-import io.lograft.broker.budget.Limit;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -66,17 +66,17 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
     private static final int RESPONSE_BYTES_MAX = 3 << 20;
 
-    private final RecordGateway gateway;
-    private final QueueGateway queues;
-    private final Budgets budgets;
-    private final ReadBudget reading;
-    private final CallPlaces publishCalls;
-    private final CallPlaces publishStreams;
-    private final PublisherBudget publishers;
-    private final CallPlaces fetchCalls;
-    private final CallPlaces subscribeStreams;
+    private final SimpleApiBackend gateway;
+    private final SimpleApiQueueClient queues;
+    private final BrokerResourcePools budgets;
+    private final EmbeddedConsumerMemoryBudget reading;
+    private final TenantCallExecutor publishCalls;
+    private final TenantCallExecutor publishStreams;
+    private final NamedProducerPartitionLimiter publishers;
+    private final TenantCallExecutor fetchCalls;
+    private final TenantCallExecutor subscribeStreams;
     private final Set<SubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
-    private final Set<WorkSession> workSessions = ConcurrentHashMap.newKeySet();
+    private final Set<SimpleApiWorkerSession> workSessions = ConcurrentHashMap.newKeySet();
     private final Set<PublishSession<?, ?>> publishSessions = ConcurrentHashMap.newKeySet();
 
     /**
@@ -85,47 +85,50 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
      * @param fatal notified of a broken invariant
      */
     public LogServiceApi(
-            OwnClients clients,
+            EmbeddedClientFactory clients,
             SimpleApiLimits limits,
-            Budgets budgets,
-            ReadBudget reading,
+            BrokerResourcePools budgets,
+            EmbeddedConsumerMemoryBudget reading,
             Consumer<Throwable> fatal) {
-        this(new SdkGateway(clients), limits, budgets, reading, fatal);
+        this(new SdkSimpleApiBackend(clients), limits, budgets, reading, fatal);
     }
 
     private LogServiceApi(
-            SdkGateway gateway,
+            SdkSimpleApiBackend gateway,
             SimpleApiLimits limits,
-            Budgets budgets,
-            ReadBudget reading,
+            BrokerResourcePools budgets,
+            EmbeddedConsumerMemoryBudget reading,
             Consumer<Throwable> fatal) {
-        this(gateway, new QueueGateway(gateway::clientOf), limits, budgets, reading, fatal);
+        this(gateway, new SimpleApiQueueClient(gateway::clientOf), limits, budgets, reading, fatal);
     }
 
     LogServiceApi(
-            RecordGateway gateway,
-            QueueGateway queues,
+            SimpleApiBackend gateway,
+            SimpleApiQueueClient queues,
             SimpleApiLimits limits,
-            Budgets budgets,
-            ReadBudget reading,
+            BrokerResourcePools budgets,
+            EmbeddedConsumerMemoryBudget reading,
             Consumer<Throwable> fatal) {
         this.queues = queues;
         this.gateway = gateway;
         this.budgets = budgets;
         this.reading = reading;
-        this.publishCalls = new CallPlaces(Limit.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
-        this.publishStreams = new CallPlaces(Limit.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
-        this.publishers = new PublisherBudget(limits.publishStreams(), budgets.refusals());
-        this.subscribeStreams =
-                new CallPlaces(Limit.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
-        this.fetchCalls = new CallPlaces(Limit.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
+        this.publishCalls = new TenantCallExecutor(
+                ResourceLimitKind.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
+        this.publishStreams = new TenantCallExecutor(
+                ResourceLimitKind.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
+        this.publishers = new NamedProducerPartitionLimiter(limits.publishStreams(), budgets.refusals());
+        this.subscribeStreams = new TenantCallExecutor(
+                ResourceLimitKind.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
+        this.fetchCalls =
+                new TenantCallExecutor(ResourceLimitKind.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
     }
 
     @Override
     public void publishOne(PublishOneRequest request, StreamObserver<PublishOneResponse> response) {
-        String fault = RecordChecks.fault(request);
+        String fault = PublishRecordValidator.fault(request);
         if (fault != null) {
-            Responder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
+            GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
         run(publishCalls, request, request.getTopic(), response, memory -> write(request));
@@ -133,9 +136,9 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public void transact(TransactRequest request, StreamObserver<TransactResponse> response) {
-        String fault = TransactChecks.fault(request);
+        String fault = TransactRequestValidator.fault(request);
         if (fault != null) {
-            Responder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
+            GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
         // One record is all or nothing by itself, and needs no coordinator.
@@ -161,7 +164,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     }
 
     private PublishOneResponse write(PublishOneRequest request) {
-        RecordGateway.Written written = gateway.write(PlainRecords.toSdk(request));
+        SimpleApiBackend.Written written = gateway.write(SimpleApiRecordConverter.toSdk(request));
         return PublishOneResponse.newBuilder()
                 .setPartition(written.partition())
                 .setOffset(written.offset())
@@ -173,17 +176,17 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public void fetchOne(FetchOneRequest request, StreamObserver<FetchOneResponse> response) {
         String fault = fault(request);
         if (fault != null) {
-            Responder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
+            GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
-        RecordGateway.Limits limits = new RecordGateway.Limits(
+        SimpleApiBackend.Limits limits = new SimpleApiBackend.Limits(
                 request.getMaxRecords() == 0 ? RECORDS_DEFAULT : request.getMaxRecords(),
                 RESPONSE_BYTES_MAX,
                 request.getMaxWaitMs(),
                 WireIsolation.of(request.getIsolation()));
         TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
         run(fetchCalls, request, request.getTopic(), response, memory -> {
-            RecordGateway.Read read = gateway.read(partition, request.getOffset(), limits, memory);
+            SimpleApiBackend.Read read = gateway.read(partition, request.getOffset(), limits, memory);
             return FetchOneResponse.newBuilder()
                     .addAllRecords(read.records())
                     .setHighWatermark(read.highWatermark())
@@ -195,10 +198,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     @Override
     public void lastSequences(LastSequencesRequest request, StreamObserver<LastSequencesResponse> response) {
         if (request.getTopic().isEmpty() || request.getProducerName().isEmpty()) {
-            Responder.refuse(response, ErrorCode.INVALID_REQUEST, "topic or producer_name is missing");
+            GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, "topic or producer_name is missing");
             return;
         }
-        Optional<Identity> user = signedInUser();
+        Optional<CallerIdentity> user = authenticatedUser();
         run(
                 fetchCalls,
                 request,
@@ -209,8 +212,8 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
                         .build());
     }
 
-    private static Optional<Identity> signedInUser() {
-        return Callers.current().map(Caller::identity).filter(who -> !who.isAnonymous() && !who.isBroker());
+    private static Optional<CallerIdentity> authenticatedUser() {
+        return GrpcCallerContext.current().map(Caller::identity).filter(who -> !who.isAnonymous() && !who.isBroker());
     }
 
     private static String fault(FetchOneRequest request) {
@@ -230,28 +233,28 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> responses) {
-        return publish(PublishForm.SINGLE, PUBLISH_STREAM, responses);
+        return publish(PublishMessageAdapter.SINGLE, PUBLISH_STREAM, responses);
     }
 
     @Override
     public StreamObserver<PublishBatchRequest> publishBatch(StreamObserver<PublishBatchResponse> responses) {
-        return publish(PublishForm.BATCH, BATCH_STREAM, responses);
+        return publish(PublishMessageAdapter.BATCH, BATCH_STREAM, responses);
     }
 
     private <Q, R> StreamObserver<Q> publish(
-            PublishForm<Q, R> form, PublishSession.Limits limits, StreamObserver<R> responses) {
-        Optional<Caller> caller = Callers.current();
+            PublishMessageAdapter<Q, R> form, PublishSession.Limits limits, StreamObserver<R> responses) {
+        Optional<Caller> caller = GrpcCallerContext.current();
         // A leader counts new producers by client, so it has to know an anonymous one's address too.
-        Optional<Identity> user = caller.map(Caller::identity).filter(who -> !who.isBroker());
+        Optional<CallerIdentity> user = caller.map(Caller::identity).filter(who -> !who.isBroker());
         Tenant tenant = tenant();
-        QueuedBytes queued = new QueuedBytes(budgets, tenant);
+        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
         PublishSession<Q, R> session = new PublishSession<>(
                 form,
                 (ServerCallStreamObserver<R>) responses,
                 name -> name.isEmpty()
                         ? gateway.writer(name, user)
                         : publishers.admit(tenant, () -> gateway.writer(name, user)),
-                topic -> caller.flatMap(known -> known.refusalToWrite(topic)),
+                topic -> caller.flatMap(known -> known.authorizeWrite(topic)),
                 limits,
                 queued);
         Runnable released = () -> {
@@ -262,19 +265,19 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             publishSessions.add(session);
             publishStreams.run(tenant, session::run, released).ifPresent(session::end);
         };
-        return new FirstRequest<>(session, begin, released);
+        return new LazyStartStreamObserver<>(session, begin, released);
     }
 
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> responses) {
         Tenant tenant = tenant();
-        QueuedBytes queued = new QueuedBytes(budgets, tenant);
+        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
         SubscribeSession session =
                 new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses, queued);
-        MemberClient client = MemberClient.ofThisCall();
+        GroupMemberCaller client = GroupMemberCaller.ofThisCall();
         Runnable serving = () -> {
-            try (ReadBudget.Reading memory = reading.open(tenant)) {
-                new SubscribeRun(session, start -> gateway.reader(start, client, memory)).run();
+            try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
+                new SubscribePollLoop(session, start -> gateway.reader(start, client, memory)).run();
             }
         };
         Runnable released = () -> {
@@ -285,7 +288,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             subscribeSessions.add(session);
             subscribeStreams.run(tenant, serving, released).ifPresent(session::end);
         };
-        return new FirstRequest<>(session, begin, () -> {
+        return new LazyStartStreamObserver<>(session, begin, () -> {
             released.run();
             session.complete();
         });
@@ -294,11 +297,12 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     @Override
     public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> responses) {
         Tenant tenant = tenant();
-        QueuedBytes queued = new QueuedBytes(budgets, tenant);
-        WorkSession session = new WorkSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
-        MemberClient client = MemberClient.ofThisCall();
+        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
+        SimpleApiWorkerSession session =
+                new SimpleApiWorkerSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
+        GroupMemberCaller client = GroupMemberCaller.ofThisCall();
         Runnable serving = () -> {
-            try (ReadBudget.Reading memory = reading.open(tenant)) {
+            try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
                 session.run(queues, client, memory);
             }
         };
@@ -310,7 +314,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             workSessions.add(session);
             subscribeStreams.run(tenant, serving, released).ifPresent(session::end);
         };
-        return new FirstRequest<>(session, begin, () -> {
+        return new LazyStartStreamObserver<>(session, begin, () -> {
             released.run();
             session.complete();
         });
@@ -318,47 +322,47 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public void receiveOne(ReceiveOneRequest request, StreamObserver<ReceiveOneResponse> response) {
-        Optional<Identity> user = judgedUser();
+        Optional<CallerIdentity> user = userIfAclsEnforced();
         Context call = Context.current();
         run(fetchCalls, request, "", response, memory -> queues.receiveOne(request, user, memory, call::isCancelled));
     }
 
     @Override
     public void settleOne(SettleOneRequest request, StreamObserver<SettleOneResponse> response) {
-        Optional<Identity> user = judgedUser();
+        Optional<CallerIdentity> user = userIfAclsEnforced();
         run(publishCalls, request, "", response, memory -> queues.settleOne(request, user));
     }
 
     /** Returns the caller's identity, or empty if ACLs are not enforced. */
-    private static Optional<Identity> judgedUser() {
-        return Callers.current()
-                .filter(caller -> caller.gatekeeper().isEnforcing())
+    private static Optional<CallerIdentity> userIfAclsEnforced() {
+        return GrpcCallerContext.current()
+                .filter(caller -> caller.authorizer().isEnforcing())
                 .map(Caller::identity);
     }
 
     private static Tenant tenant() {
-        return Callers.current().map(Caller::identity).map(Tenant::of).orElseGet(() -> Tenant.at("unknown"));
+        return GrpcCallerContext.current().map(Caller::identity).map(Tenant::of).orElseGet(() -> Tenant.at("unknown"));
     }
 
     private <R extends Message> void run(
-            CallPlaces places,
+            TenantCallExecutor executor,
             Message request,
             String topic,
             StreamObserver<R> response,
-            Function<ReadBudget.Reading, R> work) {
+            Function<EmbeddedConsumerMemoryBudget.ConsumerMemory, R> work) {
         Tenant tenant = tenant();
-        QueuedBytes queued = new QueuedBytes(budgets, tenant);
+        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
         if (!queued.tryTake(request.getSerializedSize())) {
             queued.close();
             response.onError(queued.refusal());
             return;
         }
         Runnable serving = () -> {
-            try (ReadBudget.Reading memory = reading.open(tenant)) {
+            try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
                 answer(topic, response, () -> work.apply(memory));
             }
         };
-        places.run(tenant, serving, queued::close).ifPresent(response::onError);
+        executor.run(tenant, serving, queued::close).ifPresent(response::onError);
     }
 
     private static <R> void answer(String topic, StreamObserver<R> response, Supplier<R> work) {
@@ -372,10 +376,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         } catch (RuntimeException e) {
             // A failure of the embedded client must not stop the broker, whose state it does not affect.
             LOG.error("a call of LogService about topic {} failed", topic, e);
-            Responder.refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
+            GrpcUnaryResponder.refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
             return;
         }
-        Responder.answer(response, answer);
+        GrpcUnaryResponder.respond(response, answer);
     }
 
     /** Ends the embedded client; calls that wait end soon. */
@@ -383,7 +387,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public void close() {
         publishSessions.forEach(PublishSession::stop);
         subscribeSessions.forEach(SubscribeSession::stop);
-        workSessions.forEach(WorkSession::stop);
+        workSessions.forEach(SimpleApiWorkerSession::stop);
         publishStreams.close();
         subscribeStreams.close();
         gateway.close();

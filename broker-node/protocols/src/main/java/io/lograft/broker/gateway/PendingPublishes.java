@@ -72,7 +72,7 @@ final class PendingPublishes {
     }
 
     /** Records the result of one record, and returns true if it was the request's last. */
-    boolean answer(PendingRequest request, PublishResponse.Builder result, int recordBytes) {
+    boolean addResult(PendingRequest request, PublishResponse.Builder result, int recordBytes) {
         request.unsent.add(result);
         boolean isLast = --request.missingCount == 0;
         count(request, 0, isLast ? -request.own.sizeBytes : -recordBytes);

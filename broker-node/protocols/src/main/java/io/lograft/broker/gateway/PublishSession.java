@@ -25,7 +25,7 @@ import java.util.function.Function;
  * writer. Results arrive on any thread, and {@link PendingPublishes} decides when they are sent. Reading pauses while
  * too many bytes are unwritten or too many records lack a response, including responses that the client has not read.
  */
-final class PublishSession<Q, R> extends GatewaySession<Q, R> {
+final class PublishSession<Q, R> extends SimpleApiStreamSession<Q, R> {
     /**
      * The approximate memory of the objects of a record and its result. A batch of empty records is small only on the
      * wire.
@@ -39,13 +39,13 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
 
     private record Entry(PublishBatchRequest request, PendingPublishes.PendingRequest pending) {}
 
-    private final PublishForm<Q, R> form;
-    private final Function<String, RecordWriter> writers;
+    private final PublishMessageAdapter<Q, R> form;
+    private final Function<String, PublishStreamWriter> writers;
     private final Function<String, Optional<Failure>> refusals;
     private final Limits limits;
-    private final PublishOrder order = new PublishOrder();
+    private final PublishSequenceValidator order = new PublishSequenceValidator();
     /** Owned by: the stream's thread. Null before the first record. */
-    private RecordWriter writer;
+    private PublishStreamWriter writer;
 
     @GuardedBy("this")
     private final PendingPublishes unanswered = new PendingPublishes();
@@ -67,12 +67,12 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
      * @param refusals tells why the client may not write to a topic. Only the records for that topic fail
      */
     PublishSession(
-            PublishForm<Q, R> form,
+            PublishMessageAdapter<Q, R> form,
             ServerCallStreamObserver<R> observer,
-            Function<String, RecordWriter> writers,
+            Function<String, PublishStreamWriter> writers,
             Function<String, Optional<Failure>> refusals,
             Limits limits,
-            QueuedBytes memory) {
+            QueuedRequestMemory memory) {
         super(observer, memory);
         this.form = form;
         this.writers = writers;
@@ -149,12 +149,13 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         Map<String, Optional<Failure>> byTopic = new HashMap<>();
         for (int index = 0; isOpen() && index < entry.request().getRecordsCount(); index++) {
             PublishOneRequest record = entry.request().getRecords(index);
-            Consumer<PublishResponse.Builder> answer = answerTo(entry.pending(), index, record.getSerializedSize());
+            Consumer<PublishResponse.Builder> onResult =
+                    resultCallback(entry.pending(), index, record.getSerializedSize());
             Optional<Failure> refusal = byTopic.computeIfAbsent(record.getTopic(), refusals);
             if (refusal.isPresent()) {
-                answer.accept(failure(refusal.get()));
+                onResult.accept(failure(refusal.get()));
             } else {
-                write(record, entry.request().getFirstSequence() + index, answer);
+                write(record, entry.request().getFirstSequence() + index, onResult);
             }
         }
     }
@@ -188,20 +189,20 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         return false;
     }
 
-    private void write(PublishOneRequest record, long sequence, Consumer<PublishResponse.Builder> answer)
+    private void write(PublishOneRequest record, long sequence, Consumer<PublishResponse.Builder> onResult)
             throws InterruptedException {
-        String fault = RecordChecks.fault(record);
+        String fault = PublishRecordValidator.fault(record);
         if (fault != null) {
-            answer.accept(failure(new Failure(ErrorCode.INVALID_REQUEST, fault)));
+            onResult.accept(failure(new Failure(ErrorCode.INVALID_REQUEST, fault)));
             return;
         }
         if (writer == null) {
             writer = writers.apply(producerName());
         }
-        writer.write(PlainRecords.toSdk(record), sequence, new RecordWriter.Answer() {
+        writer.write(SimpleApiRecordConverter.toSdk(record), sequence, new PublishStreamWriter.ResultCallback() {
             @Override
-            public void written(RecordGateway.Written written) {
-                answer.accept(PublishResponse.newBuilder()
+            public void written(SimpleApiBackend.Written written) {
+                onResult.accept(PublishResponse.newBuilder()
                         .setPartition(written.partition())
                         .setOffset(written.offset())
                         .setTimestampMs(written.timestampMs())
@@ -210,7 +211,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
 
             @Override
             public void failed(Failure failure) {
-                answer.accept(failure(failure));
+                onResult.accept(failure(failure));
             }
         });
     }
@@ -219,11 +220,11 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         return PublishResponse.newBuilder().setFailure(ErrorCodes.failure(failure));
     }
 
-    private Consumer<PublishResponse.Builder> answerTo(
+    private Consumer<PublishResponse.Builder> resultCallback(
             PendingPublishes.PendingRequest request, int index, int sizeBytes) {
         return result -> {
             synchronized (this) {
-                if (!isClosed && unanswered.answer(request, result.setCorrelationId(index), sizeBytes)) {
+                if (!isClosed && unanswered.addResult(request, result.setCorrelationId(index), sizeBytes)) {
                     wake();
                 }
             }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * The gRPC side of one Subscribe stream of the simple API. Validates requests, queues them for the stream's thread, and
  * sends that thread's responses. Reading pauses while the queue is full. Thread-safe.
  */
-final class SubscribeSession extends GatewaySession<SubscribeRequest, SubscribeResponse> {
+final class SubscribeSession extends SimpleApiStreamSession<SubscribeRequest, SubscribeResponse> {
     private static final int INBOX_MAX = 64;
     private static final long NANOS_PER_MS = 1_000_000;
 
@@ -33,7 +33,7 @@ final class SubscribeSession extends GatewaySession<SubscribeRequest, SubscribeR
     private boolean hasGroup;
 
     /** Begins to read. */
-    SubscribeSession(ServerCallStreamObserver<SubscribeResponse> observer, QueuedBytes memory) {
+    SubscribeSession(ServerCallStreamObserver<SubscribeResponse> observer, QueuedRequestMemory memory) {
         super(observer, memory);
         begin();
     }
@@ -43,8 +43,9 @@ final class SubscribeSession extends GatewaySession<SubscribeRequest, SubscribeR
         if (isClosed || hasEnded) {
             return;
         }
-        String fault =
-                hasBegun ? SubscribeChecks.faultOfNext(request, hasGroup) : SubscribeChecks.faultOfFirst(request);
+        String fault = hasBegun
+                ? SubscribeRequestValidator.faultOfNext(request, hasGroup)
+                : SubscribeRequestValidator.faultOfFirst(request);
         if (fault != null) {
             end(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, fault));
             return;
@@ -72,7 +73,7 @@ final class SubscribeSession extends GatewaySession<SubscribeRequest, SubscribeR
     }
 
     /** Sets an action that each {@link #wake} runs as well; null for none. */
-    synchronized void wakeBy(Runnable newWaker) {
+    synchronized void setWaker(Runnable newWaker) {
         waker = newWaker;
     }
 

@@ -1,38 +1,38 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.group.service.GroupCoordination;
-import io.lograft.broker.kafka.admin.ConfigDescriptions;
-import io.lograft.broker.kafka.admin.ConfigHandlers;
-import io.lograft.broker.kafka.admin.ConfigOwners;
+import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.kafka.admin.AlterConfigsHandlers;
+import io.lograft.broker.kafka.admin.AutoTopicCreator;
+import io.lograft.broker.kafka.admin.DescribeConfigsHandler;
+import io.lograft.broker.kafka.admin.ListConfigResourcesHandler;
 import io.lograft.broker.kafka.admin.LogDirHandlers;
-import io.lograft.broker.kafka.admin.PartitionHandlers;
+import io.lograft.broker.kafka.admin.MetadataCommandBatchFactory;
+import io.lograft.broker.kafka.admin.PartitionAdminHandlers;
 import io.lograft.broker.kafka.admin.RecordDeletionHandler;
-import io.lograft.broker.kafka.admin.RequestBatches;
-import io.lograft.broker.kafka.admin.TopicCreation;
 import io.lograft.broker.kafka.admin.TopicHandlers;
 import io.lograft.broker.kafka.admin.UnregisterBrokerHandler;
 import io.lograft.broker.kafka.cluster.ApiVersionsHandler;
-import io.lograft.broker.kafka.cluster.ClusterHandler;
+import io.lograft.broker.kafka.cluster.DescribeClusterHandler;
+import io.lograft.broker.kafka.cluster.DescribeQuorumHandler;
+import io.lograft.broker.kafka.cluster.DescribeTopicPartitionsHandler;
 import io.lograft.broker.kafka.cluster.MetadataHandler;
-import io.lograft.broker.kafka.cluster.QuorumHandler;
-import io.lograft.broker.kafka.cluster.TopicDescriptions;
-import io.lograft.broker.kafka.connection.RequestHandler;
-import io.lograft.broker.kafka.fetch.EpochEndsHandler;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.fetch.FetchHandler;
 import io.lograft.broker.kafka.fetch.FetchMemory;
-import io.lograft.broker.kafka.fetch.OffsetsHandler;
-import io.lograft.broker.kafka.group.ConsumerGroupDescriptions;
+import io.lograft.broker.kafka.fetch.ListOffsetsHandler;
+import io.lograft.broker.kafka.fetch.OffsetForLeaderEpochHandler;
+import io.lograft.broker.kafka.group.ClassicMembershipHandlers;
+import io.lograft.broker.kafka.group.ConsumerGroupDescribeHandler;
 import io.lograft.broker.kafka.group.ConsumerHeartbeatHandler;
-import io.lograft.broker.kafka.group.CoordinatorHandler;
+import io.lograft.broker.kafka.group.FindCoordinatorHandler;
 import io.lograft.broker.kafka.group.GroupAdminHandlers;
 import io.lograft.broker.kafka.group.GroupOffsetHandlers;
-import io.lograft.broker.kafka.group.MembershipHandlers;
 import io.lograft.broker.kafka.group.OffsetDeletionHandler;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.produce.DescribeProducersHandler;
 import io.lograft.broker.kafka.produce.ProduceHandler;
 import io.lograft.broker.kafka.produce.ProducerIdHandler;
-import io.lograft.broker.kafka.produce.ProducersHandler;
 import io.lograft.broker.kafka.security.AclHandlers;
 import io.lograft.broker.kafka.security.QuotaHandlers;
 import io.lograft.broker.kafka.security.ScramHandlers;
@@ -41,26 +41,26 @@ import io.lograft.broker.kafka.share.ShareOffsetHandlers;
 import io.lograft.broker.kafka.share.ShareRecordHandlers;
 import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
 import io.lograft.broker.kafka.transaction.TransactionHandlers;
-import io.lograft.broker.kafka.transaction.TransactionOffsetsHandler;
+import io.lograft.broker.kafka.transaction.TxnOffsetCommitHandler;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.service.DeadLetterGuard;
-import io.lograft.broker.queue.service.ShareGroups;
-import io.lograft.broker.service.AccessChanges;
-import io.lograft.broker.service.DirectoryOperations;
-import io.lograft.broker.service.LeaderDeletions;
-import io.lograft.broker.service.LocalReplicas;
-import io.lograft.broker.service.PartitionChanges;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.ShareGroupService;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
-import io.lograft.broker.service.ProducerIds;
-import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.ProducerIdAllocator;
+import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.TimedSubmitter;
-import io.lograft.broker.service.TopicChanges;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.TimeoutCommandSubmitter;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
@@ -70,12 +70,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Maps each API key of Kafka's protocol to its handler. A broker adds the handlers subject by subject, each with the
- * services that it uses, and gives the table to its {@link KafkaService}. Not thread-safe.
+ * services that it uses, and gives the table to its {@link KafkaRequestDispatcher}. Not thread-safe.
  */
 public final class KafkaHandlerTable {
-    private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
-    private final KafkaCluster cluster;
-    private final RequestBatches batches;
+    private final Map<ApiKeys, KafkaRequestHandler> handlers = new EnumMap<>(ApiKeys.class);
+    private final KafkaMetadataView cluster;
+    private final MetadataCommandBatchFactory batches;
     private final ProduceLimits limits;
     private final FetchMemory fetchMemory;
     private final BrokerMetrics metrics;
@@ -88,43 +88,45 @@ public final class KafkaHandlerTable {
      * @param fetchBytes the memory for the records of all fetches and share fetches
      */
     public KafkaHandlerTable(
-            KafkaCluster cluster,
-            TimedSubmitter controller,
+            KafkaMetadataView cluster,
+            TimeoutCommandSubmitter controller,
             ProduceLimits limits,
             long fetchBytes,
             BrokerMetrics metrics) {
         this.cluster = cluster;
-        this.batches = new RequestBatches(cluster, controller, limits);
+        this.batches = new MetadataCommandBatchFactory(cluster, controller, limits);
         this.limits = limits;
         this.fetchMemory = new FetchMemory(fetchBytes);
         this.metrics = metrics;
     }
 
     public KafkaHandlerTable addWrites(
-            ProduceIntake.Environment intakes, LocalReplicas replicas, LeaderDeletions deletions) {
+            ProduceBatchDispatcher.Environment intakes,
+            LocalReplicaDescriber replicas,
+            RecordDeletionService deletions) {
         handlers.put(ApiKeys.PRODUCE, new ProduceHandler(cluster, intakes, limits));
-        handlers.put(ApiKeys.DESCRIBE_PRODUCERS, new ProducersHandler(cluster, replicas));
+        handlers.put(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(cluster, replicas));
         handlers.put(ApiKeys.DELETE_RECORDS, new RecordDeletionHandler(cluster, deletions, limits));
         return this;
     }
 
     /** Adds fetches and offset lookups. Fetches run on {@code readers}, where they may wait for the disk. */
-    public KafkaHandlerTable addReads(PartitionReader reader, LeaderOffsets offsets, EventLoopGroup readers) {
+    public KafkaHandlerTable addReads(PartitionReader reader, LeaderOffsetLookup offsets, EventLoopGroup readers) {
         handlers.put(
                 ApiKeys.FETCH,
                 new FetchHandler(new FetchHandler.Environment(cluster, reader, fetchMemory, metrics), readers));
-        handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, offsets));
-        handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, offsets));
+        handlers.put(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(cluster, offsets));
+        handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(cluster, offsets));
         return this;
     }
 
     public KafkaHandlerTable addCoordinators(
-            GroupCoordination groups,
-            ShareGroups shareGroups,
-            TransactionCoordination transactions,
-            ProducerIds producerIds) {
+            GroupCoordinatorService groups,
+            ShareGroupService shareGroups,
+            TransactionCoordinatorService transactions,
+            ProducerIdAllocator producerIds) {
         GroupAdminHandlers admin = new GroupAdminHandlers(groups, shareGroups);
-        handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, groups, transactions));
+        handlers.put(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(cluster, groups, transactions));
         handlers.put(ApiKeys.LIST_GROUPS, admin::list);
         handlers.put(ApiKeys.DESCRIBE_GROUPS, admin::describe);
         handlers.put(ApiKeys.DELETE_GROUPS, admin::delete);
@@ -134,8 +136,8 @@ public final class KafkaHandlerTable {
         return this;
     }
 
-    private void addGroups(GroupCoordination groups) {
-        MembershipHandlers membership = new MembershipHandlers(groups);
+    private void addGroups(GroupCoordinatorService groups) {
+        ClassicMembershipHandlers membership = new ClassicMembershipHandlers(groups);
         GroupOffsetHandlers offsets = new GroupOffsetHandlers(cluster, groups);
         handlers.put(ApiKeys.JOIN_GROUP, membership::join);
         handlers.put(ApiKeys.SYNC_GROUP, membership::sync);
@@ -145,10 +147,10 @@ public final class KafkaHandlerTable {
         handlers.put(ApiKeys.OFFSET_COMMIT, offsets::commit);
         handlers.put(ApiKeys.OFFSET_FETCH, offsets::fetch);
         handlers.put(ApiKeys.OFFSET_DELETE, new OffsetDeletionHandler(cluster, groups));
-        handlers.put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescriptions(cluster, groups));
+        handlers.put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(cluster, groups));
     }
 
-    private void addShareGroups(ShareGroups shareGroups) {
+    private void addShareGroups(ShareGroupService shareGroups) {
         ShareMemberHandlers members = new ShareMemberHandlers(cluster, shareGroups);
         ShareOffsetHandlers offsets = new ShareOffsetHandlers(cluster, shareGroups);
         ShareRecordHandlers records = new ShareRecordHandlers(
@@ -162,25 +164,26 @@ public final class KafkaHandlerTable {
         handlers.put(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, offsets::delete);
     }
 
-    private void addTransactions(TransactionCoordination transactions, ProducerIds producerIds) {
+    private void addTransactions(TransactionCoordinatorService transactions, ProducerIdAllocator producerIds) {
         areTransactionsAvailable = transactions::isAvailable;
         TransactionHandlers producers = new TransactionHandlers(cluster, transactions);
         TransactionAdminHandlers tools = new TransactionAdminHandlers(cluster, transactions);
         handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(producerIds, producers));
         handlers.put(ApiKeys.ADD_PARTITIONS_TO_TXN, producers::addPartitions);
         handlers.put(ApiKeys.ADD_OFFSETS_TO_TXN, producers::addOffsets);
-        handlers.put(ApiKeys.TXN_OFFSET_COMMIT, new TransactionOffsetsHandler(cluster, transactions));
+        handlers.put(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(cluster, transactions));
         handlers.put(ApiKeys.END_TXN, producers::end);
         handlers.put(ApiKeys.LIST_TRANSACTIONS, tools::list);
         handlers.put(ApiKeys.DESCRIBE_TRANSACTIONS, tools::describe);
         handlers.put(ApiKeys.WRITE_TXN_MARKERS, tools::abort);
     }
 
-    public KafkaHandlerTable addTopics(TopicChanges changes, SettingSources sources, boolean autoCreatesTopics) {
-        TopicCreation creation = new TopicCreation(changes, batches, autoCreatesTopics);
-        TopicHandlers topics = new TopicHandlers(cluster, changes, batches, new ConfigDescriptions(cluster, sources));
+    public KafkaHandlerTable addTopics(TopicAdminService changes, SettingSources sources, boolean autoCreatesTopics) {
+        AutoTopicCreator creation = new AutoTopicCreator(changes, batches, autoCreatesTopics);
+        TopicHandlers topics =
+                new TopicHandlers(cluster, changes, batches, new DescribeConfigsHandler(cluster, sources));
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
-        handlers.put(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new TopicDescriptions(cluster));
+        handlers.put(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(cluster));
         handlers.put(ApiKeys.CREATE_TOPICS, topics::create);
         handlers.put(ApiKeys.DELETE_TOPICS, topics::delete);
         handlers.put(ApiKeys.CREATE_PARTITIONS, topics::addPartitions);
@@ -188,22 +191,26 @@ public final class KafkaHandlerTable {
     }
 
     public KafkaHandlerTable addConfigs(
-            TopicChanges topics, RuntimeChanges changes, SettingSources sources, DeadLetterGuard deadLetters) {
-        ConfigHandlers settings = new ConfigHandlers(cluster, topics, batches, changes, sources, deadLetters);
-        handlers.put(ApiKeys.DESCRIBE_CONFIGS, new ConfigDescriptions(cluster, sources));
-        handlers.put(ApiKeys.LIST_CONFIG_RESOURCES, new ConfigOwners(cluster));
+            TopicAdminService topics,
+            DynamicConfigService changes,
+            SettingSources sources,
+            DeadLetterTopicAuthorizer deadLetters) {
+        AlterConfigsHandlers settings =
+                new AlterConfigsHandlers(cluster, topics, batches, changes, sources, deadLetters);
+        handlers.put(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsHandler(cluster, sources));
+        handlers.put(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster));
         handlers.put(ApiKeys.ALTER_CONFIGS, settings::replace);
         handlers.put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, settings::change);
         return this;
     }
 
     public KafkaHandlerTable addClusterAdmin(
-            PartitionChanges changes, QuorumReader quorum, DirectoryOperations logDirectories) {
-        PartitionHandlers partitions = new PartitionHandlers(cluster, changes, batches);
+            PartitionAdminService changes, QuorumReader quorum, LogDirectoryOperations logDirectories) {
+        PartitionAdminHandlers partitions = new PartitionAdminHandlers(cluster, changes, batches);
         LogDirHandlers directories = new LogDirHandlers(cluster, logDirectories);
-        handlers.put(ApiKeys.DESCRIBE_CLUSTER, new ClusterHandler(cluster));
+        handlers.put(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(cluster));
         handlers.put(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(changes));
-        handlers.put(ApiKeys.DESCRIBE_QUORUM, new QuorumHandler(quorum));
+        handlers.put(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(quorum));
         handlers.put(ApiKeys.ELECT_LEADERS, partitions::elect);
         handlers.put(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, partitions::reassign);
         handlers.put(ApiKeys.LIST_PARTITION_REASSIGNMENTS, partitions::listMoves);
@@ -212,13 +219,16 @@ public final class KafkaHandlerTable {
         return this;
     }
 
-    public KafkaHandlerTable addSecurity(AccessChanges changes) {
+    public KafkaHandlerTable addSecurity(AccessChangeService changes) {
         AclHandlers rules = new AclHandlers(cluster, changes);
         ScramHandlers passwords = new ScramHandlers(cluster, changes);
         QuotaHandlers quotas = new QuotaHandlers(cluster, changes);
-        handlers.put(ApiKeys.SASL_HANDSHAKE, call -> call.connection().signIn().handshake(call));
         handlers.put(
-                ApiKeys.SASL_AUTHENTICATE, call -> call.connection().signIn().authenticate(call));
+                ApiKeys.SASL_HANDSHAKE,
+                call -> call.connection().authenticator().handshake(call));
+        handlers.put(
+                ApiKeys.SASL_AUTHENTICATE,
+                call -> call.connection().authenticator().authenticate(call));
         handlers.put(ApiKeys.DESCRIBE_ACLS, rules::describe);
         handlers.put(ApiKeys.CREATE_ACLS, rules::create);
         handlers.put(ApiKeys.DELETE_ACLS, rules::delete);
@@ -229,15 +239,15 @@ public final class KafkaHandlerTable {
         return this;
     }
 
-    KafkaCluster cluster() {
+    KafkaMetadataView cluster() {
         return cluster;
     }
 
     /** Returns the added handlers, and that of {@code ApiVersions}, which announces them. */
-    Map<ApiKeys, RequestHandler> toMap() {
+    Map<ApiKeys, KafkaRequestHandler> toMap() {
         Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
         served.addAll(handlers.keySet());
-        Map<ApiKeys, RequestHandler> all = new EnumMap<>(handlers);
+        Map<ApiKeys, KafkaRequestHandler> all = new EnumMap<>(handlers);
         all.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, Set.copyOf(served), areTransactionsAvailable));
         return all;
     }

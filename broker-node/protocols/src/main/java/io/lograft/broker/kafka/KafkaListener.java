@@ -2,7 +2,7 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.GrpcTransport;
-import io.lograft.broker.transport.ServerPort;
+import io.lograft.broker.transport.TcpListener;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
@@ -18,36 +18,36 @@ import java.util.function.Supplier;
 public final class KafkaListener implements AutoCloseable {
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
-    private final ServerPort port;
+    private final TcpListener port;
 
     /**
      * Opens the port.
      *
      * @param transport provides the network threads and the connection limits
      * @param number the index of the listener, from 0
-     * @param detours creates, for each connection, the handler that redirects clients of another protocol
+     * @param detectors creates, for each connection, the handler that redirects clients of another protocol
      */
     public KafkaListener(
             GrpcTransport transport,
             InetSocketAddress address,
             int number,
-            KafkaService service,
-            Supplier<ChannelHandler> detours)
+            KafkaRequestDispatcher service,
+            Supplier<ChannelHandler> detectors)
             throws IOException {
         ConnectionAdmission admission = transport.admission();
         ServerBootstrap bootstrap = transport
                 .plainServer()
-                .handler(admission.pacing())
+                .handler(admission.acceptThrottle())
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES);
-        port = new ServerPort(bootstrap, address, connection -> {
-            connection.pipeline().addLast(idleWatch(admission.config().idleMax()), detours.get());
+        port = new TcpListener(bootstrap, address, connection -> {
+            connection.pipeline().addLast(idleHandler(admission.config().idleMax()), detectors.get());
             service.serve(connection, number);
             admission.acceptKafka(connection);
         });
     }
 
     /** Returns a handler that signals when a connection has been idle for this long. Zero or less disables it. */
-    static ChannelHandler idleWatch(Duration idleMax) {
+    static ChannelHandler idleHandler(Duration idleMax) {
         return new IdleStateHandler(0, 0, idleMax.toMillis(), TimeUnit.MILLISECONDS);
     }
 

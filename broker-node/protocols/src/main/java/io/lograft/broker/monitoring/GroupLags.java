@@ -1,6 +1,6 @@
 package io.lograft.broker.monitoring;
 
-import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.metadata.image.ClusterImage;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Computes the lag of consumer groups in each topic, for metrics. Groups at the same offset share one query. */
 public final class GroupLags {
     /** An offset in a partition. */
-    public record Spot(PartitionId partition, long offset) {}
+    public record OffsetInPartition(PartitionId partition, long offset) {}
 
     /** The next record to read. It lies after the committed offset if records were deleted. */
     public record Unread(long offset, long ageMs) {}
@@ -30,11 +30,11 @@ public final class GroupLags {
     public interface Leaders {
         Map<PartitionId, Ends> ends(Set<PartitionId> partitions);
 
-        Map<Spot, Unread> unread(Set<Spot> spots);
+        Map<OffsetInPartition, Unread> unread(Set<OffsetInPartition> positions);
     }
 
     /** The lag of a group in a topic: the sum of the records, and the age of the oldest. */
-    public record InTopic(String group, String topic, int memberCount, long records, long ageMs, long heldRecords) {}
+    public record TopicLag(String group, String topic, int memberCount, long records, long ageMs, long heldRecords) {}
 
     private record Lag(long records, long ageMs, long heldRecords) {
         Lag plus(Lag other) {
@@ -45,13 +45,13 @@ public final class GroupLags {
     private GroupLags() {}
 
     /** Returns the lag metrics in the Prometheus text format. */
-    public static String metrics(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
+    public static String metrics(List<GroupOffsetsSummary> groups, ClusterImage image, Leaders leaders) {
         MetricFamily members = new MetricFamily(Metric.GROUP_MEMBERS);
         MetricFamily records = new MetricFamily(Metric.GROUP_LAG_RECORDS);
         MetricFamily total = new MetricFamily(Metric.GROUP_TOTAL_LAG_RECORDS);
         MetricFamily time = new MetricFamily(Metric.GROUP_LAG_TIME);
         groups.forEach(group -> members.add(group.memberCount(), group.groupId()));
-        for (InTopic lag : of(groups, image, leaders)) {
+        for (TopicLag lag : of(groups, image, leaders)) {
             records.add(lag.records(), lag.group(), lag.topic());
             total.add(lag.records() + lag.heldRecords(), lag.group(), lag.topic());
             time.add(lag.ageMs() / 1_000.0, lag.group(), lag.topic());
@@ -60,34 +60,36 @@ public final class GroupLags {
     }
 
     /** Computes the lag of each group in each topic, omitting partitions whose leader does not respond. */
-    public static List<InTopic> of(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
-        Set<Spot> spots = groups.stream().flatMap(GroupLags::spots).collect(Collectors.toCollection(HashSet::new));
-        Map<PartitionId, Ends> ends =
-                leaders.ends(spots.stream().map(Spot::partition).collect(Collectors.toSet()));
-        spots.removeIf(spot -> spot.offset()
-                >= ends.getOrDefault(spot.partition(), new Ends(0, 0)).stable());
-        Map<Spot, Unread> unread = leaders.unread(spots);
+    public static List<TopicLag> of(List<GroupOffsetsSummary> groups, ClusterImage image, Leaders leaders) {
+        Set<OffsetInPartition> positions =
+                groups.stream().flatMap(GroupLags::positions).collect(Collectors.toCollection(HashSet::new));
+        Map<PartitionId, Ends> ends = leaders.ends(
+                positions.stream().map(OffsetInPartition::partition).collect(Collectors.toSet()));
+        positions.removeIf(position -> position.offset()
+                >= ends.getOrDefault(position.partition(), new Ends(0, 0)).stable());
+        Map<OffsetInPartition, Unread> unread = leaders.unread(positions);
 
-        List<InTopic> found = new ArrayList<>();
-        for (GroupStanding group : groups) {
+        List<TopicLag> found = new ArrayList<>();
+        for (GroupOffsetsSummary group : groups) {
             Map<TopicId, Lag> lags = new HashMap<>();
-            spots(group)
-                    .filter(spot ->
-                            spots.contains(spot) ? unread.containsKey(spot) : ends.containsKey(spot.partition()))
-                    .forEach(spot -> {
-                        Unread next = unread.getOrDefault(spot, new Unread(spot.offset(), 0));
-                        Ends end = ends.get(spot.partition());
+            positions(group)
+                    .filter(position -> positions.contains(position)
+                            ? unread.containsKey(position)
+                            : ends.containsKey(position.partition()))
+                    .forEach(position -> {
+                        Unread next = unread.getOrDefault(position, new Unread(position.offset(), 0));
+                        Ends end = ends.get(position.partition());
                         long held = Math.max(0, end.highWatermark() - Math.max(end.stable(), next.offset()));
                         lags.merge(
-                                spot.partition().topic(),
+                                position.partition().topic(),
                                 new Lag(
-                                        image.gapsOf(spot.partition()).countBetween(next.offset(), end.stable()),
+                                        image.gapsOf(position.partition()).countBetween(next.offset(), end.stable()),
                                         next.ageMs(),
                                         held),
                                 Lag::plus);
                     });
             lags.forEach((id, lag) -> image.topic(id)
-                    .ifPresent(topic -> found.add(new InTopic(
+                    .ifPresent(topic -> found.add(new TopicLag(
                             group.groupId(),
                             topic.name(),
                             group.memberCount(),
@@ -98,9 +100,9 @@ public final class GroupLags {
         return found;
     }
 
-    private static Stream<Spot> spots(GroupStanding group) {
+    private static Stream<OffsetInPartition> positions(GroupOffsetsSummary group) {
         return group.offsets().entrySet().stream()
-                .map(committed ->
-                        new Spot(committed.getKey(), committed.getValue().offset()));
+                .map(committed -> new OffsetInPartition(
+                        committed.getKey(), committed.getValue().offset()));
     }
 }

@@ -2,7 +2,7 @@ package io.lograft.broker.monitoring;
 
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.metadata.image.ClusterImage;
@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class TopicTraffic {
     private final PartitionRegistry partitions;
-    private final Map<TopicId, Traffic.Flow> sums = new ConcurrentHashMap<>();
+    private final Map<TopicId, ReplicaTrafficMeter.Flow> sums = new ConcurrentHashMap<>();
     private long sampledMs;
 
     public TopicTraffic(PartitionRegistry partitions, long nowMs) {
@@ -29,9 +29,9 @@ public final class TopicTraffic {
     /** Adds each replica's traffic since the last call. Call about once a second. */
     public synchronized void sample(ClusterImage image, long nowMs) {
         for (PartitionRuntime partition : partitions.all()) {
-            Traffic.Flow counted = partition.traffic().sample(nowMs - sampledMs);
-            if (!counted.equals(Traffic.Flow.NONE)) {
-                sums.merge(partition.id().topic(), counted, Traffic.Flow::plus);
+            ReplicaTrafficMeter.Flow counted = partition.traffic().sample(nowMs - sampledMs);
+            if (!counted.equals(ReplicaTrafficMeter.Flow.NONE)) {
+                sums.merge(partition.id().topic(), counted, ReplicaTrafficMeter.Flow::plus);
             }
         }
         sampledMs = nowMs;
@@ -39,8 +39,8 @@ public final class TopicTraffic {
     }
 
     /** The amounts since this broker's start, by the name of each topic that had any. */
-    public Map<String, Traffic.Flow> sums(ClusterImage image) {
-        Map<String, Traffic.Flow> byName = new HashMap<>();
+    public Map<String, ReplicaTrafficMeter.Flow> sums(ClusterImage image) {
+        Map<String, ReplicaTrafficMeter.Flow> byName = new HashMap<>();
         sums.forEach((id, sum) -> image.topic(id).ifPresent(topic -> byName.put(topic.name(), sum)));
         return byName;
     }
@@ -57,7 +57,7 @@ public final class TopicTraffic {
         MetricFamily fetched = new MetricFamily(Metric.TOPIC_FETCHED);
         MetricFamily size = new MetricFamily(Metric.TOPIC_BYTES);
         sizes.forEach((id, bytes) -> image.topic(id).map(TopicImage::name).ifPresent(name -> {
-            Traffic.Flow sum = sums.getOrDefault(id, Traffic.Flow.NONE);
+            ReplicaTrafficMeter.Flow sum = sums.getOrDefault(id, ReplicaTrafficMeter.Flow.NONE);
             records.add(sum.producedRecords(), name);
             produced.add(sum.producedBytes(), name);
             fetched.add(sum.fetchedBytes(), name);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.WebResponse;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -51,23 +51,23 @@ final class JsonBodies {
     }
 
     /** Removes the byte order mark with which editors on Windows begin a file. */
-    static ByteString withoutMark(ByteString body) {
+    static ByteString withoutByteOrderMark(ByteString body) {
         return body.startsWith(BYTE_ORDER_MARK) ? body.substring(BYTE_ORDER_MARK.size()) : body;
     }
 
-    /** Reads a body that is one JSON object. Throws {@link RefusedException} with the place of a mistake. */
+    /** Reads a body that is one JSON object. Throws {@link RequestFailedException} with the place of a mistake. */
     static void readObject(ByteString body, Reading reading) {
         try (JsonParser json = FACTORY.createParser(body.newInput())) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw RestRefusal.invalid("the body is not a JSON object");
+                throw RestErrorException.invalid("the body is not a JSON object");
             }
             reading.read(json);
             if (json.nextToken() != null) {
-                throw RestRefusal.invalid("the body has more than one JSON value");
+                throw RestErrorException.invalid("the body has more than one JSON value");
             }
         } catch (JsonProcessingException malformed) {
             JsonLocation place = malformed.getLocation();
-            throw RestRefusal.invalid("the body is malformed"
+            throw RestErrorException.invalid("the body is malformed"
                     + (place == null ? "" : " at line " + place.getLineNr() + ", column " + place.getColumnNr())
                     + ": "
                     + malformed.getOriginalMessage().replaceFirst(" \\((start marker|for \\w+ starting) at .*", ""));

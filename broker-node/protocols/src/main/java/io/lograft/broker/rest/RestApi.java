@@ -1,16 +1,16 @@
 package io.lograft.broker.rest;
 
+import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Gatekeeper;
-import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.QuotaUsedUpException;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.api.access.LocalCalls;
-import io.lograft.broker.budget.Budgets;
-import io.lograft.broker.budget.Limit;
-import io.lograft.broker.budget.Pool;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.api.access.InProcessGrpcInvoker;
+import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.http.Routes;
+import io.lograft.broker.budget.TenantFairSharePool;
+import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.usage.ClientKey;
@@ -36,30 +36,31 @@ import java.util.function.Predicate;
  * Serves the {@code rest://} listener: authenticates each request, records its metrics, and dispatches it to its route.
  * Thread-safe.
  */
-public final class RestApi implements Routes.Handler {
+public final class RestApi implements HttpRouter.Handler {
     public static final int BODY_BYTES_MAX = 8 << 20;
 
     /** A write that a stalled partition holds up is ended before its connection is, so that the client gets a status. */
-    public static final Duration FEEDING_MAX = Duration.ofSeconds(28);
+    public static final Duration WRITE_ACCEPT_TIMEOUT = Duration.ofSeconds(28);
 
     /** The largest record in a response. It is a whole body with a key and headers from the query. */
     static final int RENDERED_BYTES_MAX = BODY_BYTES_MAX + (1 << 20);
 
-    private final Gatekeeper gatekeeper;
+    private final BrokerAuthorizer authorizer;
     private final Senders senders;
-    private final LocalCalls services;
-    private final Budgets budgets;
+    private final InProcessGrpcInvoker services;
+    private final BrokerResourcePools budgets;
 
     /**
      * The checks on the sender of a request.
      *
-     * @param identity authenticates the sender, or throws {@link RefusedException}
+     * @param identity authenticates the sender, or throws {@link RequestFailedException}
      * @param isUnderSafeName false if a web page may have pointed its own DNS name at this broker
      */
-    public record Senders(Function<WebRequest, Identity> identity, Predicate<WebRequest> isUnderSafeName) {}
+    public record Senders(Function<WebRequest, CallerIdentity> identity, Predicate<WebRequest> isUnderSafeName) {}
 
-    public RestApi(Gatekeeper gatekeeper, Senders senders, LocalCalls services, Budgets budgets) {
-        this.gatekeeper = gatekeeper;
+    public RestApi(
+            BrokerAuthorizer authorizer, Senders senders, InProcessGrpcInvoker services, BrokerResourcePools budgets) {
+        this.authorizer = authorizer;
         this.senders = senders;
         this.services = services;
         this.budgets = budgets;
@@ -71,41 +72,42 @@ public final class RestApi implements Routes.Handler {
     }
 
     private WebResponse route(WebRequest request) {
-        for (ApiRoute route : ApiRoute.values()) {
+        for (RestApiRoute route : RestApiRoute.values()) {
             Optional<List<String>> variables = route.match(request.rawPath());
             if (variables.isEmpty()) {
                 continue;
             }
             return route.method().equals(request.isRead() ? "GET" : request.method())
                     ? counted(route, variables.get(), request)
-                    : new RestRefusal(405, ErrorCode.INVALID_REQUEST, route.path() + " takes only " + route.method())
+                    : new RestErrorException(
+                                    405, ErrorCode.INVALID_REQUEST, route.path() + " takes only " + route.method())
                             .response()
                             .with("Allow", route.method());
         }
-        return new RestRefusal(404, ErrorCode.INVALID_REQUEST, "there is no such route; /openapi.json lists all")
+        return new RestErrorException(404, ErrorCode.INVALID_REQUEST, "there is no such route; /openapi.json lists all")
                 .response();
     }
 
-    private WebResponse counted(ApiRoute route, List<String> variables, WebRequest request) {
+    private WebResponse counted(RestApiRoute route, List<String> variables, WebRequest request) {
         long startNs = System.nanoTime();
-        RequestMeters.Kind meters = gatekeeper.requests().ofRest(route.label());
+        RequestMeters.Kind meters = authorizer.requests().ofRest(route.label());
         meters.arrived();
-        Consumer<RestRefusal> onFailure =
+        Consumer<RestErrorException> onFailure =
                 refusal -> meters.failed(refusal.code().name());
         try {
             checkSender(request);
-            return signedIn(route, variables, request, onFailure);
-        } catch (RefusedException refused) {
-            return refused(new RestRefusal(refused.refusal()), onFailure);
+            return authenticateAndServe(route, variables, request, onFailure);
+        } catch (RequestFailedException refused) {
+            return refused(new RestErrorException(refused.refusal()), onFailure);
         } catch (QuotaUsedUpException usedUp) {
-            return refused(new RestRefusal(429, ErrorCode.BUSY, usedUp.getMessage()), onFailure)
+            return refused(new RestErrorException(429, ErrorCode.BUSY, usedUp.getMessage()), onFailure)
                     .with("Retry-After", Long.toString(Math.ceilDiv(usedUp.delayMs(), 1_000)));
         } finally {
             meters.took(System.nanoTime() - startNs);
         }
     }
 
-    private static WebResponse refused(RestRefusal refusal, Consumer<RestRefusal> onFailure) {
+    private static WebResponse refused(RestErrorException refusal, Consumer<RestErrorException> onFailure) {
         onFailure.accept(refusal);
         return refusal.response();
     }
@@ -117,37 +119,38 @@ public final class RestApi implements Routes.Handler {
     private void checkSender(WebRequest request) {
         if (request.header("Origin").isPresent()
                 || !request.header("Sec-Fetch-Site").orElse("none").equals("none")) {
-            throw RestRefusal.withStatus(403, ErrorCode.INVALID_REQUEST, "requests from web pages are refused");
+            throw RestErrorException.withStatus(403, ErrorCode.INVALID_REQUEST, "requests from web pages are refused");
         }
         if (request.isRead() && !senders.isUnderSafeName().test(request)) {
-            throw RestRefusal.withStatus(
+            throw RestErrorException.withStatus(
                     403,
                     ErrorCode.INVALID_REQUEST,
                     "a web page could read under this host name; use TLS, or add the name to console.allowed.hosts");
         }
     }
 
-    private WebResponse signedIn(
-            ApiRoute route, List<String> variables, WebRequest request, Consumer<RestRefusal> onFailure) {
-        Identity who = senders.identity().apply(request);
+    private WebResponse authenticateAndServe(
+            RestApiRoute route, List<String> variables, WebRequest request, Consumer<RestErrorException> onFailure) {
+        CallerIdentity who = senders.identity().apply(request);
         String clientId = request.header(CallHeaders.CLIENT_ID.name()).orElse("");
-        ConnectionMeters connection = new ConnectionMeters(gatekeeper.clients(), ClientKey.REST, who.host(), 0);
+        ConnectionMeters connection = new ConnectionMeters(authorizer.clients(), ClientKey.REST, who.host(), 0);
         Tenant tenant = Tenant.of(who);
-        try (Pool.Lease memory = budgets.queuedRequests().lease(tenant)) {
-            connection.uses(
+        try (TenantFairSharePool.Lease memory = budgets.queuedRequests().lease(tenant)) {
+            connection.setSoftware(
                     ClientSoftware.ofUserAgent(request.header("User-Agent").orElse("")));
             ClientMeter meter = connection.of(who.name(), clientId);
             meter.received(request.content().size());
-            RoutedRequest call = new RoutedRequest(
+            RestRequestContext call = new RestRequestContext(
                     request,
                     variables,
                     new RestParameters(route.parameters(), request.query()),
-                    new Caller(gatekeeper, who, clientId, route.label(), false, meter),
+                    new Caller(authorizer, who, clientId, route.label(), false, meter),
                     services,
                     bytes -> {
                         if (!memory.tryTake(bytes)) {
                             throw busy(
-                                    Limit.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker");
+                                    ResourceLimitKind.QUEUED_REQUESTS,
+                                    "too many requests of " + tenant + " wait at this broker");
                         }
                     });
             WebResponse response = withinBudget(route, call, onFailure);
@@ -162,40 +165,45 @@ public final class RestApi implements Routes.Handler {
      * Serves the request, and charges the response's memory until it is sent. Only a read is rejected afterwards,
      * because any other request has already made its change.
      */
-    private WebResponse withinBudget(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
+    private WebResponse withinBudget(
+            RestApiRoute route, RestRequestContext call, Consumer<RestErrorException> onFailure) {
         Tenant tenant = Tenant.of(call.caller().identity());
-        Pool.Lease unread = budgets.responses().lease(tenant);
+        TenantFairSharePool.Lease unread = budgets.responses().lease(tenant);
         try {
             if (unread.hasRoom(0)) {
-                WebResponse response = answer(route, call, onFailure);
+                WebResponse response = dispatch(route, call, onFailure);
                 unread.take(response.body().length());
                 if (!call.request().isRead() || unread.hasRoom(0)) {
                     return new WebResponse(response.status(), response.headers(), response.body(), unread::close);
                 }
             }
-            throw busy(Limit.RESPONSE_MEMORY, tenant + " leaves too many responses unread");
+            throw busy(ResourceLimitKind.RESPONSE_MEMORY, tenant + " leaves too many responses unread");
         } catch (RuntimeException refused) {
             unread.close();
             throw refused;
         }
     }
 
-    private static WebResponse answer(ApiRoute route, RoutedRequest call, Consumer<RestRefusal> onFailure) {
+    private static WebResponse dispatch(
+            RestApiRoute route, RestRequestContext call, Consumer<RestErrorException> onFailure) {
         WebRequest request = call.request();
         if (!request.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity")) {
-            throw RestRefusal.withStatus(
+            throw RestErrorException.withStatus(
                     415, ErrorCode.UNSUPPORTED_COMPRESSION, "a body must not have a Content-Encoding");
         }
         return switch (route) {
             case DESCRIBE_API -> WebResponse.of(200, "application/json", openApi());
             case LIST_TOPICS -> RestReads.topics(call);
             case WRITE_BATCH -> {
-                EmbeddedFormat format =
-                        EmbeddedFormat.ofContent(request.header("Content-Type").orElse(""));
-                yield write(call, records -> BatchBody.read(request.content(), format, records), onFailure);
+                RestEmbeddedFormat format = RestEmbeddedFormat.ofContent(
+                        request.header("Content-Type").orElse(""));
+                yield write(call, records -> RestBatchBodyParser.read(request.content(), format, records), onFailure);
             }
             case WRITE_BODY ->
-                write(call, records -> PlainBody.read(request.content(), call.parameters(), records), onFailure);
+                write(
+                        call,
+                        records -> RestRawBodyParser.read(request.content(), call.parameters(), records),
+                        onFailure);
             case READ -> RestReads.records(call);
             case RECEIVE -> RestQueues.receive(call);
             case SETTLE -> RestQueues.settle(call);
@@ -204,9 +212,9 @@ public final class RestApi implements Routes.Handler {
 
     /** The whole body is read before its first record is written, so a malformed one writes nothing. */
     private static WebResponse write(
-            RoutedRequest call, Consumer<PostedRecords> reading, Consumer<RestRefusal> onFailure) {
+            RestRequestContext call, Consumer<RestProduceRecords> reading, Consumer<RestErrorException> onFailure) {
         RestWrites writes = RestWrites.of(call.parameters());
-        PostedRecords records = new PostedRecords(call.name(), call.memory());
+        RestProduceRecords records = new RestProduceRecords(call.name(), call.memory());
         long startNs = System.nanoTime();
         try {
             reading.accept(records);
@@ -214,13 +222,13 @@ public final class RestApi implements Routes.Handler {
             call.caller().chargeTime(System.nanoTime() - startNs);
         }
         List<PublishResponse> results = writes.write(call, records.all());
-        Optional<RestRefusal> failure = RestWrites.failureOf(results);
+        Optional<RestErrorException> failure = RestWrites.failureOf(results);
         failure.ifPresent(onFailure);
         return writes.response(results, failure);
     }
 
-    private RefusedException busy(Limit limit, String why) {
-        return new RefusedException(budgets.refusals().refuse(limit, why));
+    private RequestFailedException busy(ResourceLimitKind limit, String why) {
+        return new RequestFailedException(budgets.refusals().refuse(limit, why));
     }
 
     static String openApi() {

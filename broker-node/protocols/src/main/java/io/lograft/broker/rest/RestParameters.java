@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.TreeSet;
 
 /**
  * The parameters of one request. An unknown one is refused, because a misspelt {@code key} or {@code sequence} would
- * otherwise change what is written. Mistakes are thrown as {@link RefusedException}. For one thread.
+ * otherwise change what is written. Mistakes are thrown as {@link RequestFailedException}. For one thread.
  */
 final class RestParameters {
     private static final int VALUES_MAX = 1_000;
@@ -50,7 +50,7 @@ final class RestParameters {
     /** Adds the fields of a JSON object, if the body is not empty. */
     void addFieldsOf(ByteString body) {
         if (!body.isEmpty()) {
-            JsonBodies.readObject(JsonBodies.withoutMark(body), json -> {
+            JsonBodies.readObject(JsonBodies.withoutByteOrderMark(body), json -> {
                 for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
                     addField(name, json);
                 }
@@ -70,7 +70,8 @@ final class RestParameters {
 
     private void addScalar(String name, JsonParser json) throws IOException {
         if (!json.currentToken().isScalarValue()) {
-            throw RestRefusal.invalid(TopicRules.abbreviate(name) + " is neither a string nor a number");
+            throw RestErrorException.invalid(
+                    TopicNameAndConfigValidator.abbreviate(name) + " is neither a string nor a number");
         }
         if (json.currentToken() != JsonToken.VALUE_NULL) {
             add(name, ByteString.copyFromUtf8(json.getText()));
@@ -79,12 +80,12 @@ final class RestParameters {
 
     private void add(String name, ByteString value) {
         if (!known.contains(name)) {
-            throw RestRefusal.invalid(
-                    "unknown parameter '" + TopicRules.abbreviate(name) + "'; known are " + new TreeSet<>(known));
+            throw RestErrorException.invalid("unknown parameter '" + TopicNameAndConfigValidator.abbreviate(name)
+                    + "'; known are " + new TreeSet<>(known));
         }
         List<ByteString> all = values.computeIfAbsent(name, first -> new ArrayList<>());
         if (all.size() == VALUES_MAX) {
-            throw RestRefusal.invalid(name + " is given more than " + VALUES_MAX + " times");
+            throw RestErrorException.invalid(name + " is given more than " + VALUES_MAX + " times");
         }
         all.add(value);
     }
@@ -95,7 +96,7 @@ final class RestParameters {
 
     Optional<ByteString> bytes(String name) {
         if (all(name).size() > 1) {
-            throw RestRefusal.invalid(name + " is given more than once");
+            throw RestErrorException.invalid(name + " is given more than once");
         }
         return all(name).stream().findFirst();
     }
@@ -120,12 +121,12 @@ final class RestParameters {
         throw notInRange(name, text, min, max);
     }
 
-    private static RefusedException notInRange(String name, String text, long min, long max) {
-        return RestRefusal.invalid(name + " is '" + TopicRules.abbreviate(text) + "', allowed is a whole number from "
-                + min + (max == Long.MAX_VALUE ? " on" : " to " + max));
+    private static RequestFailedException notInRange(String name, String text, long min, long max) {
+        return RestErrorException.invalid(name + " is '" + TopicNameAndConfigValidator.abbreviate(text)
+                + "', allowed is a whole number from " + min + (max == Long.MAX_VALUE ? " on" : " to " + max));
     }
 
-    static RefusedException missing(String name) {
-        return RestRefusal.invalid("the parameter " + name + " is missing");
+    static RequestFailedException missing(String name) {
+        return RestErrorException.invalid("the parameter " + name + " is missing");
     }
 }

@@ -16,7 +16,7 @@ final class RestQueues {
 
     private RestQueues() {}
 
-    static WebResponse receive(RoutedRequest call) {
+    static WebResponse receive(RestRequestContext call) {
         RestParameters given = call.parameters();
         given.addFieldsOf(call.request().content());
         ReceiveOneRequest.Builder request = ReceiveOneRequest.newBuilder()
@@ -25,7 +25,7 @@ final class RestQueues {
                         .orElse(0L)
                         .intValue());
         given.all("topic").forEach(topic -> request.addTopics(topic.toStringUtf8()));
-        ReceiveOneResponse received = call.ask(LogServiceGrpc.getReceiveOneMethod(), request.build());
+        ReceiveOneResponse received = call.invoke(LogServiceGrpc.getReceiveOneMethod(), request.build());
         if (!received.hasRecord()) {
             // The warning names the queue, and a header takes only printable ASCII.
             String warning = received.getWarning().replaceAll("[^ -~]", "?");
@@ -41,7 +41,7 @@ final class RestQueues {
         });
     }
 
-    static WebResponse settle(RoutedRequest call) {
+    static WebResponse settle(RestRequestContext call) {
         RestParameters given = call.parameters();
         given.addFieldsOf(call.request().content());
         SettleOneRequest.Builder request = SettleOneRequest.newBuilder()
@@ -50,7 +50,7 @@ final class RestQueues {
                 .setAction(action(given.text("action").orElse("")))
                 .setReason(given.text("reason").orElse(""));
         given.number("pause_ms", 0, Long.MAX_VALUE).ifPresent(request::setPauseMs);
-        call.ask(LogServiceGrpc.getSettleOneMethod(), request.build());
+        call.invoke(LogServiceGrpc.getSettleOneMethod(), request.build());
         return WebResponse.of(200, "application/json", "{}\n");
     }
 
@@ -61,7 +61,7 @@ final class RestQueues {
             case "reject" -> WorkAction.WORK_ACTION_REJECT;
             case "renew" -> WorkAction.WORK_ACTION_RENEW;
             case "release" -> WorkAction.WORK_ACTION_UNTRIED;
-            default -> throw RestRefusal.invalid("action must be ack, retry, reject, renew or release");
+            default -> throw RestErrorException.invalid("action must be ack, retry, reject, renew or release");
         };
     }
 }

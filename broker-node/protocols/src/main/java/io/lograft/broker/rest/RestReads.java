@@ -19,9 +19,9 @@ final class RestReads {
 
     private RestReads() {}
 
-    static WebResponse topics(RoutedRequest call) {
+    static WebResponse topics(RestRequestContext call) {
         ListTopicsResponse all =
-                call.ask(MetadataServiceGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance());
+                call.invoke(MetadataServiceGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance());
         return JsonBodies.response(200, json -> {
             json.writeStartArray();
             for (TopicSummary topic : all.getTopicsList()) {
@@ -37,7 +37,7 @@ final class RestReads {
      * Reads records. The first is returned even if it exceeds {@code max_bytes}, so that a reader always makes
      * progress.
      */
-    static WebResponse records(RoutedRequest call) {
+    static WebResponse records(RestRequestContext call) {
         RestParameters given = call.parameters();
         long bytesMax = given.number("max_bytes", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
         FetchOneRequest request = FetchOneRequest.newBuilder()
@@ -51,7 +51,7 @@ final class RestReads {
                         .orElse(RECORDS_DEFAULT)
                         .intValue())
                 .build();
-        FetchOneResponse read = call.ask(LogServiceGrpc.getFetchOneMethod(), request);
+        FetchOneResponse read = call.invoke(LogServiceGrpc.getFetchOneMethod(), request);
         return JsonBodies.response(200, json -> {
                     json.writeStartArray();
                     long bytes = 0;

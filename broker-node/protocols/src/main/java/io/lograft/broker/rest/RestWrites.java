@@ -30,17 +30,17 @@ record RestWrites(String producer, long firstSequence) {
     static RestWrites of(RestParameters parameters) {
         String producer = parameters.text("producer").orElse("");
         Optional<Long> sequence =
-                parameters.number("sequence", 1, NamedProducerId.SEQUENCE_MAX - PostedRecords.ITEMS_MAX);
+                parameters.number("sequence", 1, NamedProducerId.SEQUENCE_MAX - RestProduceRecords.ITEMS_MAX);
         if (producer.isEmpty() == sequence.isPresent()) {
-            throw RestRefusal.invalid("producer and sequence must be given together");
+            throw RestErrorException.invalid("producer and sequence must be given together");
         }
         return new RestWrites(producer, sequence.orElse(0L));
     }
 
     /** The result of each record, in their order. */
-    List<PublishResponse> write(RoutedRequest call, List<PublishOneRequest> records) {
+    List<PublishResponse> write(RestRequestContext call, List<PublishOneRequest> records) {
         if (records.isEmpty()) {
-            throw RestRefusal.invalid("the body has no records");
+            throw RestErrorException.invalid("the body has no records");
         }
         return call.stream(LogServiceGrpc.getPublishBatchMethod(), batches(records)).stream()
                 .flatMap(batch -> batch.getResultsList().stream())
@@ -66,23 +66,23 @@ record RestWrites(String producer, long firstSequence) {
     /**
      * Returns the failure that determines the HTTP status. A retriable one has priority, or its record would be lost.
      */
-    static Optional<RestRefusal> failureOf(List<PublishResponse> results) {
+    static Optional<RestErrorException> failureOf(List<PublishResponse> results) {
         return results.stream()
                 .filter(PublishResponse::hasFailure)
                 .map(RestWrites::refusal)
                 .max(Comparator.comparing(refusal -> refusal.status() == 503));
     }
 
-    private static RestRefusal refusal(PublishResponse failed) {
-        return new RestRefusal(ErrorCodes.read(failed.getFailure()));
+    private static RestErrorException refusal(PublishResponse failed) {
+        return new RestErrorException(ErrorCodes.read(failed.getFailure()));
     }
 
     /** Has status 200 only if every record is committed. Otherwise it lists those that are, if there are any. */
-    WebResponse response(List<PublishResponse> results, Optional<RestRefusal> failure) {
+    WebResponse response(List<PublishResponse> results, Optional<RestErrorException> failure) {
         if (results.stream().allMatch(PublishResponse::hasFailure)) {
             return failure.orElseThrow().response();
         }
-        return JsonBodies.response(failure.map(RestRefusal::status).orElse(200), json -> {
+        return JsonBodies.response(failure.map(RestErrorException::status).orElse(200), json -> {
             json.writeStartObject();
             if (failure.isPresent()) {
                 failure.get().writeFields(json);

@@ -3,12 +3,12 @@ package io.lograft.broker.api;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -71,14 +71,14 @@ public final class ClusterFixture implements ClusterState, CommandSubmitter {
                 List.of(image.brokers().get(new BrokerId(id)).ref())));
     }
 
-    public CommandReply carryOut(MetadataCommand command) {
-        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+    public MetadataCommandReply carryOut(MetadataCommand command) {
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
         image = image.apply(image.index() + 1, decision.records());
         return decision.reply();
     }
 
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         commands.add(command);
         return CompletableFuture.completedFuture(carryOut(command));
     }

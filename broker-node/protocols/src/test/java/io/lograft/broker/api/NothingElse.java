@@ -8,7 +8,7 @@ import io.lograft.proto.v1.BrokerEndpoint;
 import java.util.Optional;
 
 /** Nobody else is in the cluster, and nothing but the replicas that are here. */
-public final class NothingElse implements ClusterFacts {
+public final class NothingElse implements BrokerClusterView {
     @Override
     public int metadataVersion() {
         return MetadataVersion.LATEST;
@@ -20,7 +20,7 @@ public final class NothingElse implements ClusterFacts {
     }
 
     @Override
-    public Absence absence(PartitionId partition) {
-        return new Absence(ErrorCode.UNKNOWN_TOPIC, "nothing else is here", Optional.empty(), -1);
+    public NotLeaderError notLeaderError(PartitionId partition) {
+        return new NotLeaderError(ErrorCode.UNKNOWN_TOPIC, "nothing else is here", Optional.empty(), -1);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.broker.service.DirectoryOperations;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Two directories; each move succeeds or fails at once, and one to a place without a name finds the broker stopping. */
-public final class FuzzedDirectories implements DirectoryOperations {
+public final class FuzzedDirectories implements LogDirectoryOperations {
     private final List<Move> moves = new ArrayList<>();
 
     @Override
@@ -31,13 +31,14 @@ public final class FuzzedDirectories implements DirectoryOperations {
     }
 
     @Override
-    public CompletableFuture<CommandReply> move(TopicPartition partition, String directory) {
+    public CompletableFuture<MetadataCommandReply> move(TopicPartition partition, String directory) {
         if (directory.isEmpty()) {
             return CompletableFuture.failedFuture(new IllegalStateException(partition + " cannot move now"));
         }
-        CommandReply reply = partition.topic().equals("orders")
-                ? CommandReply.OK
-                : CommandReply.refused(ErrorCode.UNKNOWN_TOPIC, "no topic has the name '" + partition.topic() + "'");
+        MetadataCommandReply reply = partition.topic().equals("orders")
+                ? MetadataCommandReply.OK
+                : MetadataCommandReply.refused(
+                        ErrorCode.UNKNOWN_TOPIC, "no topic has the name '" + partition.topic() + "'");
         boolean isDone = reply.isOk();
         moves.add(new Move(
                 partition,

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** A reader that does in each poll what the test wants next, in order; records wait while it is paused. */
-final class FakeReader implements RecordReader {
+final class FakeReader implements SubscribeStreamReader {
     private static final List<LogRecord> NOTHING = List.of();
 
     private final LinkedBlockingQueue<Commit> commits = new LinkedBlockingQueue<>();
@@ -30,7 +30,7 @@ final class FakeReader implements RecordReader {
     private final CountDownLatch resumed = new CountDownLatch(1);
     private final CountDownLatch givenUp = new CountDownLatch(1);
     private final AtomicBoolean isMemoryWanted = new AtomicBoolean();
-    private Partitions partitions;
+    private AssignmentListener partitions;
     private boolean isPaused;
     private boolean isWoken;
     private volatile boolean isGivingUp;
@@ -117,7 +117,7 @@ final class FakeReader implements RecordReader {
     }
 
     @Override
-    public synchronized void begin(Partitions listener) {
+    public synchronized void begin(AssignmentListener listener) {
         partitions = listener;
     }
 
@@ -170,7 +170,7 @@ final class FakeReader implements RecordReader {
     }
 
     @Override
-    public synchronized void takeBack(Collection<LogRecord> dropped) {
+    public synchronized void pauseAndRewind(Collection<LogRecord> dropped) {
         records.addFirst(List.copyOf(dropped));
         pause(List.of());
     }

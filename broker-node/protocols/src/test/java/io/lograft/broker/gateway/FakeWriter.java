@@ -8,11 +8,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Leaves the answers to the test. */
-final class FakeWriter implements RecordWriter {
+final class FakeWriter implements PublishStreamWriter {
     final CountDownLatch closed = new CountDownLatch(1);
     private final LinkedBlockingQueue<Write> writes = new LinkedBlockingQueue<>();
 
-    record Write(ProducerRecord record, long sequence, Answer answer) {}
+    record Write(ProducerRecord record, long sequence, ResultCallback answer) {}
 
     Write next() throws InterruptedException {
         Write next = writes.poll(10, TimeUnit.SECONDS);
@@ -21,7 +21,7 @@ final class FakeWriter implements RecordWriter {
     }
 
     @Override
-    public void write(ProducerRecord record, long sequence, Answer answer) {
+    public void write(ProducerRecord record, long sequence, ResultCallback answer) {
         writes.add(new Write(record, sequence, answer));
     }
 

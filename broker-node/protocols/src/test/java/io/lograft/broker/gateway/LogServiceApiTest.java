@@ -8,13 +8,13 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
@@ -53,9 +53,14 @@ class LogServiceApiTest {
 
     private final FakeGateway gateway = new FakeGateway();
     private final List<Throwable> fatal = new ArrayList<>();
-    private final Budgets budgets = Budgets.ofHeap(128 << 20);
+    private final BrokerResourcePools budgets = BrokerResourcePools.ofHeap(128 << 20);
     private final LogServiceApi api = new LogServiceApi(
-            gateway, NoQueues.GATEWAY, SimpleApiLimits.ofHeap(128 << 20), budgets, new ReadBudget(budgets), fatal::add);
+            gateway,
+            NoQueues.GATEWAY,
+            SimpleApiLimits.ofHeap(128 << 20),
+            budgets,
+            new EmbeddedConsumerMemoryBudget(budgets),
+            fatal::add);
 
     @AfterEach
     void close() {
@@ -232,7 +237,7 @@ class LogServiceApiTest {
             method.apply(calls.getLast()).onNext(first);
         }
         FakeCall<R> ofBob = new FakeCall<>();
-        Callers.with(Context.current(), new TestAccess(SecurityMode.OPEN).caller("bob", ""))
+        GrpcCallerContext.with(Context.current(), new TestAccess(SecurityMode.OPEN).caller("bob", ""))
                 .run(() -> method.apply(ofBob).onNext(first));
 
         RemoteError refusal = GrpcErrors.of(failure(calls.removeLast().done));
@@ -317,7 +322,7 @@ class LogServiceApiTest {
     }
 
     /** A cluster in which every topic exists. */
-    private static final class FakeGateway implements RecordGateway {
+    private static final class FakeGateway implements SimpleApiBackend {
         private volatile ProducerRecord written;
         private volatile Limits limits;
         private volatile RuntimeException failure;
@@ -334,10 +339,10 @@ class LogServiceApiTest {
         }
 
         @Override
-        public RecordWriter writer(String producerName, Optional<Identity> user) {
-            return new RecordWriter() {
+        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user) {
+            return new PublishStreamWriter() {
                 @Override
-                public void write(ProducerRecord record, long sequence, RecordWriter.Answer answer) {
+                public void write(ProducerRecord record, long sequence, PublishStreamWriter.ResultCallback answer) {
                     answer.written(FakeGateway.this.write(record));
                 }
 
@@ -349,7 +354,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public List<Long> lastSequences(String producerName, String topic, Optional<Identity> user) {
+        public List<Long> lastSequences(String producerName, String topic, Optional<CallerIdentity> user) {
             return List.of(7L, 0L);
         }
 
@@ -359,12 +364,19 @@ class LogServiceApiTest {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory) {
+        public SubscribeStreamReader reader(
+                SubscribeRequest.Start start,
+                GroupMemberCaller client,
+                EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
             return new FakeReader();
         }
 
         @Override
-        public Read read(TopicPartition partition, long offset, Limits asked, ReadBudget.Reading memory) {
+        public Read read(
+                TopicPartition partition,
+                long offset,
+                Limits asked,
+                EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
             limits = asked;
             if (failure != null) {
                 throw failure;

@@ -2,7 +2,7 @@ package io.lograft.broker.gateway;
 
 /** For the tests of the simple API that use no queue, here and in the fuzz targets. */
 final class NoQueues {
-    static final QueueGateway GATEWAY = new QueueGateway(user -> {
+    static final SimpleApiQueueClient GATEWAY = new SimpleApiQueueClient(user -> {
         throw new AssertionError("no queue is used here");
     });
 

@@ -64,7 +64,7 @@ final class PendingPublishesTest {
     }
 
     private void answer(PendingRequest request, int index) {
-        pending.answer(request, PublishResponse.newBuilder().setCorrelationId(index), 10);
+        pending.addResult(request, PublishResponse.newBuilder().setCorrelationId(index), 10);
     }
 
     private List<String> responses() {

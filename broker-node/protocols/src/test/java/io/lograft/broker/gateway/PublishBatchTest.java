@@ -3,7 +3,7 @@ package io.lograft.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -25,9 +25,10 @@ import org.junit.jupiter.api.Test;
 final class PublishBatchTest {
     private final FakeCall<PublishBatchResponse> call = new FakeCall<>();
     private final FakeWriter writer = new FakeWriter();
-    private final QueuedBytes memory = new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here"));
+    private final QueuedRequestMemory memory =
+            new QueuedRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here"));
     private final PublishSession<PublishBatchRequest, PublishBatchResponse> session = new PublishSession<>(
-            PublishForm.BATCH,
+            PublishMessageAdapter.BATCH,
             call,
             name -> writer,
             PublishBatchTest::refusal,
@@ -84,24 +85,25 @@ final class PublishBatchTest {
 
     @Test
     void aBatchPastTheLimitEndsTheStream() {
-        session.onNext(batch(PublishOrder.BATCH_RECORDS_MAX + 1).build());
+        session.onNext(batch(PublishSequenceValidator.BATCH_RECORDS_MAX + 1).build());
 
         assertThat(end().message()).isEqualTo("a batch has 1001 records, at most 1000 are allowed");
     }
 
     @Test
     void aBatchThatFindsNoMemoryEndsTheStream() {
-        Budgets budgets = Budgets.ofThisProcess();
+        BrokerResourcePools budgets = BrokerResourcePools.ofThisProcess();
         Tenant tenant = Tenant.at("full");
         FakeCall<PublishBatchResponse> refused = new FakeCall<>();
-        PublishBatchRequest tiny = batch(PublishOrder.BATCH_RECORDS_MAX).build();
-        try (QueuedBytes others = new QueuedBytes(budgets, tenant);
-                QueuedBytes own = new QueuedBytes(budgets, tenant)) {
+        PublishBatchRequest tiny =
+                batch(PublishSequenceValidator.BATCH_RECORDS_MAX).build();
+        try (QueuedRequestMemory others = new QueuedRequestMemory(budgets, tenant);
+                QueuedRequestMemory own = new QueuedRequestMemory(budgets, tenant)) {
             // There is room for the batch's bytes, but not for its objects.
             assertThat(others.tryTake(budgets.queuedRequests().shareMax() - 2L * tiny.getSerializedSize()))
                     .isTrue();
             new PublishSession<>(
-                            PublishForm.BATCH,
+                            PublishMessageAdapter.BATCH,
                             refused,
                             name -> writer,
                             PublishBatchTest::refusal,
@@ -130,7 +132,7 @@ final class PublishBatchTest {
 
     @Test
     void theLastSequenceOfABatchCounts() {
-        PublishOrder order = new PublishOrder();
+        PublishSequenceValidator order = new PublishSequenceValidator();
 
         assertThat(order.next(named(3, 1).build())).isNull();
         assertThat(order.next(named(1, 3).build()).message()).contains("sequence 3 after 3");
@@ -152,7 +154,7 @@ final class PublishBatchTest {
     }
 
     private static void acknowledge(FakeWriter.Write write, long offset) {
-        write.answer().written(new RecordGateway.Written(0, offset, 0, false));
+        write.answer().written(new SimpleApiBackend.Written(0, offset, 0, false));
     }
 
     private RemoteError end() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
@@ -28,17 +28,17 @@ final class PublishSessionTest {
     private final FakeCall<PublishResponse> call = new FakeCall<>();
     private final FakeWriter writer = new FakeWriter();
     private final PublishSession<PublishRequest, PublishResponse> session = new PublishSession<>(
-            PublishForm.SINGLE,
+            PublishMessageAdapter.SINGLE,
             call,
             this::writer,
             topic -> Optional.empty(),
             LIMITS,
-            new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here")));
+            new QueuedRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
     private final Thread thread = Thread.ofVirtual().start(session::run);
     private volatile RuntimeException refusal;
     private volatile String name;
 
-    private RecordWriter writer(String producerName) {
+    private PublishStreamWriter writer(String producerName) {
         name = producerName;
         if (refusal != null) {
             throw refusal;
@@ -60,9 +60,9 @@ final class PublishSessionTest {
         FakeWriter.Write first = writer.next();
         FakeWriter.Write second = writer.next();
 
-        second.answer().written(new RecordGateway.Written(1, 20, 5, false));
+        second.answer().written(new SimpleApiBackend.Written(1, 20, 5, false));
         assertThat(call.sent).isEmpty();
-        first.answer().written(new RecordGateway.Written(0, 10, 4, true));
+        first.answer().written(new SimpleApiBackend.Written(0, 10, 4, true));
 
         PublishResponse one = response();
         assertThat(one.getCorrelationId()).isEqualTo(7);
@@ -83,7 +83,7 @@ final class PublishSessionTest {
         session.onNext(request(2).build());
         session.onNext(request(3).build());
         writer.next().answer().failed(new Failure(ErrorCode.UNKNOWN_TOPIC, "no topic 't'"));
-        writer.next().answer().written(new RecordGateway.Written(0, 5, 0, false));
+        writer.next().answer().written(new SimpleApiBackend.Written(0, 5, 0, false));
 
         assertFailure(response(), ErrorCode.INVALID_REQUEST, "topic is missing");
         assertFailure(response(), ErrorCode.UNKNOWN_TOPIC, "no topic 't'");
@@ -100,7 +100,7 @@ final class PublishSessionTest {
         session.onNext(request(4).build());
         assertThat(call.requested()).isEqualTo(4);
 
-        writer.next().answer().written(new RecordGateway.Written(0, 0, 0, false));
+        writer.next().answer().written(new SimpleApiBackend.Written(0, 0, 0, false));
         assertThat(call.requested()).isEqualTo(5);
     }
 
@@ -111,7 +111,7 @@ final class PublishSessionTest {
         session.onNext(big.build());
         assertThat(call.requested()).isEqualTo(1);
 
-        writer.next().answer().written(new RecordGateway.Written(0, 0, 0, false));
+        writer.next().answer().written(new SimpleApiBackend.Written(0, 0, 0, false));
         assertThat(call.requested()).isEqualTo(2);
     }
 
@@ -120,7 +120,7 @@ final class PublishSessionTest {
         call.ready(false);
         for (int i = 1; i <= LIMITS.recordsMax(); i++) {
             session.onNext(request(i).build());
-            writer.next().answer().written(new RecordGateway.Written(0, i, 0, false));
+            writer.next().answer().written(new SimpleApiBackend.Written(0, i, 0, false));
         }
         assertThat(call.sent).isEmpty();
         assertThat(call.requested()).isEqualTo(LIMITS.recordsMax());
@@ -139,8 +139,8 @@ final class PublishSessionTest {
         assertThat(first.sequence()).isEqualTo(1);
         assertThat(name).isEqualTo("a");
         assertThat(call.done).isNotDone();
-        first.answer().written(new RecordGateway.Written(0, 1, 0, false));
-        writer.next().answer().written(new RecordGateway.Written(0, 2, 0, false));
+        first.answer().written(new SimpleApiBackend.Written(0, 1, 0, false));
+        writer.next().answer().written(new SimpleApiBackend.Written(0, 2, 0, false));
 
         assertThat(response().getOffset()).isEqualTo(1);
         assertThat(response().getOffset()).isEqualTo(2);
@@ -152,7 +152,7 @@ final class PublishSessionTest {
     void aSequenceThatDoesNotRiseEndsTheStream() throws InterruptedException {
         session.onNext(request(1).setProducerName("a").setSequence(9).build());
         session.onNext(request(2).setProducerName("a").setSequence(9).build());
-        writer.next().answer().written(new RecordGateway.Written(0, 1, 0, false));
+        writer.next().answer().written(new SimpleApiBackend.Written(0, 1, 0, false));
 
         RemoteError end = assertEnd(ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequence 9 after 9");
         assertThat(end.details()).containsEntry("last_sequence", "9");
@@ -170,8 +170,8 @@ final class PublishSessionTest {
     }
 
     private static Failure breach(String producerName, long sequence) {
-        return new PublishOrder()
-                .next(PublishForm.SINGLE
+        return new PublishSequenceValidator()
+                .next(PublishMessageAdapter.SINGLE
                         .batch()
                         .apply(request(1)
                                 .setProducerName(producerName)
@@ -200,7 +200,7 @@ final class PublishSessionTest {
         call.cancel();
         assertThat(writer.closed.await(10, TimeUnit.SECONDS)).isTrue();
 
-        late.answer().written(new RecordGateway.Written(0, 1, 0, false));
+        late.answer().written(new SimpleApiBackend.Written(0, 1, 0, false));
         assertThat(call.sent).isEmpty();
     }
 

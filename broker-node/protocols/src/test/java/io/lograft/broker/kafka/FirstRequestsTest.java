@@ -3,7 +3,7 @@ package io.lograft.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.service.LeaderWaits;
+import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.model.PartitionId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
@@ -88,7 +88,7 @@ final class FirstRequestsTest {
 
     /** Writes two records without waiting, and returns the offset of the first. */
     private long write() {
-        broker.waitBy(LeaderWaits.NONE);
+        broker.waitBy(LeaderReadinessGate.NONE);
         EmbeddedChannel other = broker.connect();
         ProduceResponseData answer = broker.exchange(other, 9, produce(1));
         other.finishAndReleaseAll();

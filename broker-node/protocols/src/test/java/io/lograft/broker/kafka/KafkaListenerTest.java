@@ -2,7 +2,7 @@ package io.lograft.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.transport.ConnectionAdmission;
@@ -48,9 +48,9 @@ final class KafkaListenerTest {
         ConnectionAdmission admission = new ConnectionAdmission(
                 new ConnectionConfig(unlimited, unlimited, Map.of(), 2, Duration.ZERO, Duration.ZERO),
                 new ConnectionLimits(100, 40, 10, 10, 10),
-                Budgets.ofThisProcess(),
+                BrokerResourcePools.ofThisProcess(),
                 Optional.empty());
-        EmbeddedChannel port = new EmbeddedChannel(admission.pacing());
+        EmbeddedChannel port = new EmbeddedChannel(admission.acceptThrottle());
         port.freezeTime();
 
         port.writeInbound("first");
@@ -69,7 +69,7 @@ final class KafkaListenerTest {
     private static EmbeddedChannel connect(ServedBroker broker, Duration idleMax) {
         EmbeddedChannel client = broker.connect();
         client.freezeTime();
-        client.pipeline().addFirst(KafkaListener.idleWatch(idleMax));
+        client.pipeline().addFirst(KafkaListener.idleHandler(idleMax));
         return client;
     }
 

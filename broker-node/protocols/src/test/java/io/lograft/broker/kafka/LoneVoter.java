@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A metadata quorum of one voter, this broker, whose log has 9 entries. */
-final class LoneVoter implements QuorumReader.Facts {
+final class LoneVoter implements QuorumReader.LocalState {
     @Override
     public BrokerId self() {
         return FuzzedBroker.SELF;

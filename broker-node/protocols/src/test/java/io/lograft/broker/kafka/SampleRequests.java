@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -57,7 +57,7 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 /** Ordinary requests about the topic and the groups of a {@link FuzzedBroker}. */
 public final class SampleRequests {
     private static final String TOPIC = "orders";
-    private static final Uuid ID = KafkaCluster.uuid(FuzzedBroker.TOPIC);
+    private static final Uuid ID = KafkaMetadataView.uuid(FuzzedBroker.TOPIC);
     private static final String GROUP = "billing";
 
     private SampleRequests() {}

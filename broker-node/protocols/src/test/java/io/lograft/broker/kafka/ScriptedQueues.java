@@ -1,17 +1,17 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.LetterPlace;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.DeadLetterPosition;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.WorkerKind;
-import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.ErrorCode;
@@ -25,29 +25,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Queues that write down what the front asks of them, and answer as the test says. For one thread. */
-public final class ScriptedQueues implements QueueCoordination {
+public final class ScriptedQueues implements QueueOperations {
     /** Workers are numbered from 1, in the order of their opening. */
     public final List<String> calls = new ArrayList<>();
 
-    public final List<Demand> demands = new ArrayList<>();
+    public final List<QueueAcquireRequest> demands = new ArrayList<>();
     public final Map<Setting<?>, String> settings = new HashMap<>();
     public QueueTopics topics = new QueueTopics(ErrorCode.NONE, "", List.of(ServedBroker.TOPIC));
     public QueueStatus status = QueueStatus.NOT_STARTED;
 
     /** The answer to each demand. Without one, a demand waits until it is ended. */
-    public Optional<List<Acquired>> records = Optional.of(List.of());
+    public Optional<List<QueueAcquireResult>> records = Optional.of(List.of());
 
     private int workerCount;
 
     @Override
-    public QueueWorker open(String queue, String member, WorkerKind kind, QueueWorker.Listener listener) {
+    public QueueWorker open(String queue, String member, QueueWorkerKind kind, QueueWorker.Listener listener) {
         return new Worker(++workerCount);
     }
 
     @Override
-    public CompletableFuture<QueueReport> command(String queue, PartitionId partition, QueueCommand command) {
+    public CompletableFuture<QueueAdminResult> command(String queue, PartitionId partition, QueueAdminCommand command) {
         calls.add(command + " " + partition.partition());
-        return CompletableFuture.completedFuture(QueueReport.of(status));
+        return CompletableFuture.completedFuture(QueueAdminResult.of(status));
     }
 
     @Override
@@ -73,14 +73,14 @@ public final class ScriptedQueues implements QueueCoordination {
 
     private final class Worker implements QueueWorker {
         private final int number;
-        private CompletableFuture<List<Acquired>> waiting = new CompletableFuture<>();
+        private CompletableFuture<List<QueueAcquireResult>> waiting = new CompletableFuture<>();
 
         Worker(int number) {
             this.number = number;
         }
 
         @Override
-        public CompletableFuture<List<Acquired>> acquire(Demand demand) {
+        public CompletableFuture<List<QueueAcquireResult>> acquire(QueueAcquireRequest demand) {
             calls.add(number + " acquire");
             demands.add(demand);
             waiting = new CompletableFuture<>();
@@ -97,12 +97,12 @@ public final class ScriptedQueues implements QueueCoordination {
         }
 
         @Override
-        public CompletableFuture<Settled> settle(PartitionId partition, List<Settlement> settlements) {
+        public CompletableFuture<QueueSettleResult> settle(PartitionId partition, List<QueueSettlement> settlements) {
             calls.add(number + " settle"
                     + settlements.stream()
                             .map(one -> " " + one.first() + "-" + one.last() + ":" + one.kind())
                             .collect(Collectors.joining()));
-            return CompletableFuture.completedFuture(Settled.OK);
+            return CompletableFuture.completedFuture(QueueSettleResult.OK);
         }
 
         @Override
@@ -118,13 +118,14 @@ public final class ScriptedQueues implements QueueCoordination {
         }
 
         @Override
-        public CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets) {
+        public CompletableFuture<QueueSettleResult> reclaim(PartitionId partition, List<QueueOffsetRange> offsets) {
             throw new AssertionError("Kafka's clients reclaim no leases");
         }
     }
 
     @Override
-    public CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next) {
+    public CompletableFuture<QueueAdminResult> restoreRedrive(
+            String queue, PartitionId letters, DeadLetterPosition next) {
         throw new AssertionError("no request of a client restores a queue");
     }
 }

@@ -2,8 +2,8 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.access.login.Mechanisms;
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.access.login.SaslMechanisms;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedDirectories;
@@ -14,41 +14,41 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
-import io.lograft.broker.group.runtime.GroupCoordinators;
-import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.share.ShareGroup;
-import io.lograft.broker.kafka.connection.ConnectionSetup;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.service.DeadLetterGuard;
-import io.lograft.broker.queue.service.DeadLetterTopics;
-import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.service.AccessChangeService;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.LeaderDeletions;
-import io.lograft.broker.service.LeaderWaits;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.LocalReplicas;
-import io.lograft.broker.service.PartitionChanges;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.LeaderReadinessGate;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
-import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.TopicChanges;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.quorum.QuorumReader;
-import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.transaction.TransactionSettings;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -82,9 +82,9 @@ public final class ServedBroker implements AutoCloseable {
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private final List<Submitted> submitted = new ArrayList<>();
     private final ScriptedQueues queues = new ScriptedQueues();
-    private final KafkaService service;
-    private GroupCoordinators coordinators;
-    private LeaderWaits leaderWaits = LeaderWaits.NONE;
+    private final KafkaRequestDispatcher service;
+    private GroupCoordinatorRuntime coordinators;
+    private LeaderReadinessGate leaderWaits = LeaderReadinessGate.NONE;
     private int leaderEpoch = FuzzedBroker.LEADER_EPOCH;
 
     /** A command of a request about topics, with the time that it was given. */
@@ -96,19 +96,19 @@ public final class ServedBroker implements AutoCloseable {
 
     /** With so much memory for requests, and as much for fetched records. */
     public ServedBroker(long memoryBytes) {
-        this(memoryBytes, ReadSource.LOCAL);
+        this(memoryBytes, FetchBatchSource.LOCAL);
     }
 
     /** Its fetches read from this source. */
-    public ServedBroker(long memoryBytes, ReadSource source) {
+    public ServedBroker(long memoryBytes, FetchBatchSource source) {
         service = service(memoryBytes, source, SecurityMode.OPEN);
     }
 
     public ServedBroker(SecurityMode mode) {
-        service = service(64 << 20, ReadSource.LOCAL, mode);
+        service = service(64 << 20, FetchBatchSource.LOCAL, mode);
     }
 
-    public void waitBy(LeaderWaits waits) {
+    public void waitBy(LeaderReadinessGate waits) {
         leaderWaits = waits;
     }
 
@@ -125,44 +125,44 @@ public final class ServedBroker implements AutoCloseable {
         return metadata;
     }
 
-    private KafkaService service(long memoryBytes, ReadSource source, SecurityMode mode) {
+    private KafkaRequestDispatcher service(long memoryBytes, FetchBatchSource source, SecurityMode mode) {
         metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
-        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
         ClusterState state = new FuzzedState(metadata);
-        coordinators = new GroupCoordinators(
+        coordinators = new GroupCoordinatorRuntime(
                 broker.loops(),
                 () -> true,
                 metadata::image,
                 GroupSettings.DEFAULT,
                 ServedBroker::group,
                 (reader, topic) -> true,
-                GroupBudget.unlimited());
+                GroupCoordinatorMemoryBudget.unlimited());
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
         CoordinatorTopic offsetsTopic = topic(InternalTopic.OFFSETS);
-        TransactionCoordinators transactions = TransactionCoordinators.attach(
-                new TransactionCoordinators.Cluster(
+        TransactionCoordinatorRuntime transactions = TransactionCoordinatorRuntime.attach(
+                new TransactionCoordinatorRuntime.Cluster(
                         state.self(),
                         metadata::image,
                         barrier::pass,
                         other -> Optional.empty(),
                         topic(InternalTopic.TRANSACTIONS),
                         offsetsTopic),
-                new TransactionCoordinators.Local(
+                new TransactionCoordinatorRuntime.Local(
                         broker.registry(), broker.coordinators(), coordinators, broker.loops(), () -> true),
                 TransactionSettings.DEFAULT);
         AtomicLong producerIds = new AtomicLong();
         SettingSources settings =
                 new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
-        GroupCoordination groups = new GroupCoordination(coordinators, offsetsTopic, barrier);
-        TransactionCoordination transactionCoordination = new TransactionCoordination(
+        GroupCoordinatorService groups = new GroupCoordinatorService(coordinators, offsetsTopic, barrier);
+        TransactionCoordinatorService transactionCoordination = new TransactionCoordinatorService(
                 transactions,
                 coordinators,
                 broker.registry(),
                 () -> CompletableFuture.completedFuture(producerIds.incrementAndGet()),
                 metadata::image);
-        TopicChanges topics = new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image);
-        KafkaCluster cluster = new KafkaCluster(
+        TopicAdminService topics = new TopicAdminService(metadata::submit, TopicDefaults.STANDARD, metadata::image);
+        KafkaMetadataView cluster = new KafkaMetadataView(
                 state,
                 known -> known.id().equals(state.self())
                         ? List.of(new BrokerAddress("localhost", 9092, ""))
@@ -171,36 +171,37 @@ public final class ServedBroker implements AutoCloseable {
         KafkaHandlerTable handlers = new KafkaHandlerTable(
                         cluster, this::submit, limits, memoryBytes, BrokerMetrics.NONE)
                 .addWrites(
-                        new ProduceIntake.Environment(broker.registry(), this::leadership, broker.loops()),
-                        new LocalReplicas(broker.registry(), this::leadership),
-                        new LeaderDeletions(state, broker.registry(), this::leadership, barrier))
+                        new ProduceBatchDispatcher.Environment(broker.registry(), this::leadership, broker.loops()),
+                        new LocalReplicaDescriber(broker.registry(), this::leadership),
+                        new RecordDeletionService(state, broker.registry(), this::leadership, barrier))
                 .addReads(
                         broker.reader(new Cluster(), source),
-                        new LeaderOffsets(broker.registry(), this::leadership, barrier, broker.loop()),
+                        new LeaderOffsetLookup(broker.registry(), this::leadership, barrier, broker.loop()),
                         broker.loops())
                 .addCoordinators(
                         groups,
-                        new ShareGroups(groups, queues),
+                        new ShareGroupService(groups, queues),
                         transactionCoordination,
                         () -> CompletableFuture.completedFuture(7L))
                 .addTopics(topics, settings, true)
                 .addConfigs(
                         topics,
-                        new RuntimeChanges(metadata::submit),
+                        new DynamicConfigService(metadata::submit),
                         settings,
-                        new DeadLetterGuard(new DeadLetterTopics(metadata::image, settings, topics), queues))
+                        new DeadLetterTopicAuthorizer(
+                                new DeadLetterTopicProvisioner(metadata::image, settings, topics), queues))
                 .addClusterAdmin(
-                        new PartitionChanges(state, metadata::submit),
+                        new PartitionAdminService(state, metadata::submit),
                         new QuorumReader(
                                 new LoneVoter(),
                                 leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                         new FuzzedDirectories())
-                .addSecurity(new AccessChanges(metadata::submit));
-        return new KafkaService(
+                .addSecurity(new AccessChangeService(metadata::submit));
+        return new KafkaRequestDispatcher(
                 handlers,
-                new ConnectionSetup(
-                        memoryBytes, new Mechanisms(TestAccess.logins(mode, metadata::image)), Optional.empty()),
-                partitions -> leaderWaits.before(partitions));
+                new KafkaChannelInitializer(
+                        memoryBytes, new SaslMechanisms(TestAccess.logins(mode, metadata::image)), Optional.empty()),
+                partitions -> leaderWaits.whenReady(partitions));
     }
 
     private CoordinatorTopic topic(InternalTopic topic) {
@@ -232,7 +233,7 @@ public final class ServedBroker implements AutoCloseable {
         broker.checkBy(rules);
     }
 
-    private CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs) {
+    private CompletableFuture<MetadataCommandReply> submit(MetadataCommand command, long timeoutMs) {
         submitted.add(new Submitted(command, timeoutMs));
         return metadata.submit(command);
     }
@@ -242,7 +243,7 @@ public final class ServedBroker implements AutoCloseable {
     }
 
     /** What the metadata say, which is where the replicas are that the broker has. */
-    private Leaderships.Absence leadership(PartitionId partition) {
+    private PartitionLeaderLookup.NotLeaderError leadership(PartitionId partition) {
         if (partition.equals(FuzzedBroker.LED) || partition.equals(FuzzedBroker.OFFSETS)) {
             return ledBy(FuzzedBroker.SELF, partition);
         }
@@ -251,12 +252,12 @@ public final class ServedBroker implements AutoCloseable {
         }
         ErrorCode code =
                 partition.topic().equals(FuzzedBroker.TOPIC) ? ErrorCode.UNKNOWN_PARTITION : ErrorCode.UNKNOWN_TOPIC;
-        return new Leaderships.Absence(code, "there is no " + partition, Optional.empty(), -1);
+        return new PartitionLeaderLookup.NotLeaderError(code, "there is no " + partition, Optional.empty(), -1);
     }
 
-    private final class Cluster implements Leaderships {
+    private final class Cluster implements PartitionLeaderLookup {
         @Override
-        public Absence absence(PartitionId partition) {
+        public NotLeaderError notLeaderError(PartitionId partition) {
             return leadership(partition);
         }
 
@@ -272,8 +273,8 @@ public final class ServedBroker implements AutoCloseable {
         broker.settle();
     }
 
-    private Leaderships.Absence ledBy(BrokerId leader, PartitionId partition) {
-        return new Leaderships.Absence(
+    private PartitionLeaderLookup.NotLeaderError ledBy(BrokerId leader, PartitionId partition) {
+        return new PartitionLeaderLookup.NotLeaderError(
                 ErrorCode.NOT_LEADER,
                 "broker " + leader + " leads " + partition,
                 Optional.of(leader),

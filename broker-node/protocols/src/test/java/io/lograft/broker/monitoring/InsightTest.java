@@ -6,7 +6,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.group.CommittedOffset;
-import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
@@ -17,7 +17,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -41,7 +41,7 @@ class InsightTest {
     private static final PartitionId ORDERS = new PartitionId(new TopicId(1, 1), 0);
     private static final Optional<BrokerId> CONTROLLER = Optional.of(new BrokerId(1));
 
-    private final Journal journal = new Journal();
+    private final EventLog eventLog = new EventLog();
     private ClusterImage image = ClusterImage.empty();
 
     @BeforeEach
@@ -71,8 +71,8 @@ class InsightTest {
                         new BlockedUser("bob")),
                 List.of()));
 
-        assertThat(journal.from(start, Resource.CLUSTER::equals)).hasSize(3);
-        assertThat(journal.from(start, resource -> false))
+        assertThat(eventLog.from(start, Resource.CLUSTER::equals)).hasSize(3);
+        assertThat(eventLog.from(start, resource -> false))
                 .singleElement()
                 .satisfies(entry -> assertThat(entry.text()).contains("bob"));
     }
@@ -83,10 +83,10 @@ class InsightTest {
 
     private void submit(MetadataCommand command) {
         ClusterImage before = image;
-        List<MetadataRecord> records =
-                MetadataControl.decide(before, before.index() + 1, command).records();
+        List<MetadataRecord> records = MetadataCommandDispatcher.decide(before, before.index() + 1, command)
+                .records();
         image = before.apply(before.index() + 1, records);
-        journal.changed(before, image, Optional.of(records), 0);
+        eventLog.changed(before, image, Optional.of(records), 0);
     }
 
     private void setRetention(long ms) {
@@ -107,32 +107,34 @@ class InsightTest {
                 "orders-0: led by broker 2",
                 "orders-0: broker 1 is out of sync",
                 "orders-0: below min.insync.replicas, records with acks=all are refused");
-        assertThat(journal.from(image.index())).extracting(Journal.Entry::text).isEqualTo(expected);
-        assertThat(ImageEvents.between(before, image, Optional.empty()))
-                .extracting(ImageEvents.Sentence::text)
+        assertThat(eventLog.from(image.index()))
+                .extracting(EventLog.Entry::text)
+                .isEqualTo(expected);
+        assertThat(MetadataChangeDescriber.between(before, image, Optional.empty()))
+                .extracting(MetadataChangeDescriber.EventText::text)
                 .isEqualTo(expected);
     }
 
     @Test
     void theOldestEventsAreForgotten() {
-        IntStream.rangeClosed(1, Journal.EVENTS_MAX).forEach(this::setRetention);
+        IntStream.rangeClosed(1, EventLog.EVENTS_MAX).forEach(this::setRetention);
 
-        assertThat(journal.from(0)).hasSize(Journal.EVENTS_MAX);
-        assertThat(journal.from(0).getFirst().text()).isEqualTo("all brokers: log.retention.ms=1");
+        assertThat(eventLog.from(0)).hasSize(EventLog.EVENTS_MAX);
+        assertThat(eventLog.from(0).getFirst().text()).isEqualTo("all brokers: log.retention.ms=1");
     }
 
     @Test
     void aTroubleKeepsItsAgeUntilItEnds() {
-        journal.look(image, CONTROLLER, 1_000);
-        assertThat(journal.oldestProblemMs(1_500)).isZero();
+        eventLog.tick(image, CONTROLLER, 1_000);
+        assertThat(eventLog.oldestProblemMs(1_500)).isZero();
         submit(new MetadataCommand.FenceBrokers(List.of(ref(1))));
-        journal.look(image, CONTROLLER, 2_000);
+        eventLog.tick(image, CONTROLLER, 2_000);
         submit(new MetadataCommand.UnfenceBroker(ref(1), List.of()));
-        journal.look(image, CONTROLLER, 3_000);
+        eventLog.tick(image, CONTROLLER, 3_000);
 
-        assertThat(journal.sinceMs())
+        assertThat(eventLog.sinceMs())
                 .isEqualTo(Map.of(Problem.BELOW_MINIMUM, 2_000L, Problem.UNDER_REPLICATED, 2_000L));
-        assertThat(journal.oldestProblemMs(9_000)).isEqualTo(7_000);
+        assertThat(eventLog.oldestProblemMs(9_000)).isEqualTo(7_000);
     }
 
     @Test
@@ -153,7 +155,7 @@ class InsightTest {
 
     @Test
     void lagLeavesDeletedRecordsOutAndTakesAnyName() {
-        GroupStanding group = new GroupStanding(
+        GroupOffsetsSummary group = new GroupOffsetsSummary(
                 "a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)), Set.of(), List.of());
         GroupLags.Leaders leaders = new GroupLags.Leaders() {
             @Override
@@ -162,7 +164,7 @@ class InsightTest {
             }
 
             @Override
-            public Map<GroupLags.Spot, GroupLags.Unread> unread(Set<GroupLags.Spot> spots) {
+            public Map<GroupLags.OffsetInPartition, GroupLags.Unread> unread(Set<GroupLags.OffsetInPartition> spots) {
                 return Map.of(spots.iterator().next(), new GroupLags.Unread(70, 1_500));
             }
         };
@@ -186,12 +188,12 @@ class InsightTest {
                 1,
                 15_000);
         for (HealthVerdict.Stage stage : HealthVerdict.Stage.values()) {
-            submit(new MetadataCommand.JudgeBroker(ref(1), List.of(verdict.at(stage))));
+            submit(new MetadataCommand.JudgeBroker(ref(1), List.of(verdict.withStage(stage))));
         }
         submit(new MetadataCommand.JudgeBroker(ref(1), List.of()));
 
-        assertThat(journal.from(start))
-                .extracting(Journal.Entry::text)
+        assertThat(eventLog.from(start))
+                .extracting(EventLog.Entry::text)
                 .containsExactly(
                         "broker 1 is sick: it stalls (nothing moves, because health.mode is advise)",
                         "broker 1 is sick: it stalls (nothing moves, because too few brokers are better off)",

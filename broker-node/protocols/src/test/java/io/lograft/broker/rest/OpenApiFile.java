@@ -16,7 +16,7 @@ final class OpenApiFile {
 
     private OpenApiFile() {}
 
-    static JsonObject operation(ApiRoute route) {
+    static JsonObject operation(RestApiRoute route) {
         return child(ROOT, "paths", route.path(), route.method().toLowerCase(Locale.ROOT));
     }
 
@@ -33,7 +33,7 @@ final class OpenApiFile {
         return at;
     }
 
-    static void assertDescribes(ApiRoute route, WebResponse response) {
+    static void assertDescribes(RestApiRoute route, WebResponse response) {
         String status = response.status() < 300 ? Integer.toString(response.status()) : "default";
         JsonObject described = child(operation(route), "responses", status);
         response.headers().keySet().stream()

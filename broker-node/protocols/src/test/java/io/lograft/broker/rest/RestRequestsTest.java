@@ -8,11 +8,11 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.access.Gatekeeper;
-import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.api.access.LocalCalls;
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.api.access.InProcessGrpcInvoker;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
@@ -48,18 +48,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes before a scripted simple API. Every response is also compared with the OpenAPI file. */
 final class RestRequestsTest {
-    private static final String JSON = "Content-Type: " + EmbeddedFormat.JSON.mediaType();
-    private static final String BINARY = "Content-Type: " + EmbeddedFormat.BINARY.mediaType();
+    private static final String JSON = "Content-Type: " + RestEmbeddedFormat.JSON.mediaType();
+    private static final String BINARY = "Content-Type: " + RestEmbeddedFormat.BINARY.mediaType();
     private static final String READ = "GET /topics/t/partitions/0/records?offset=0";
 
     private final ClusterImage image = ClusterImage.empty().apply(1, List.of());
-    private final Gatekeeper gatekeeper =
-            new Gatekeeper(SecurityMode.OPEN, Set.of(), () -> image, line -> {}, Clock.SYSTEM);
-    private final Budgets budgets = Budgets.ofHeap(256 << 20);
+    private final BrokerAuthorizer authorizer =
+            new BrokerAuthorizer(SecurityMode.OPEN, Set.of(), () -> image, line -> {}, Clock.SYSTEM);
+    private final BrokerResourcePools budgets = BrokerResourcePools.ofHeap(256 << 20);
     private final ScriptedLog log = new ScriptedLog();
     private boolean isCutOff;
     private boolean hasLeft;
-    private RestApi api = apiOf(log, RestApi.FEEDING_MAX);
+    private RestApi api = apiOf(log, RestApi.WRITE_ACCEPT_TIMEOUT);
 
     @AfterEach
     void noMemoryStaysTaken() {
@@ -106,7 +106,8 @@ final class RestRequestsTest {
                         "[{'topic':'t','partition':0,'offset':0,'timestamp':5,'key':'/w==','key_format':'binary',"
                                 + "'value':'1 2','value_format':'text','headers':[{'key':'a','value':'b c'},"
                                 + "{'key':'raw','value':'/g==','value_format':'binary'}]}]\n"));
-        assertThat(ask(READ, "", "Accept: " + EmbeddedFormat.BINARY.mediaType()).body())
+        assertThat(ask(READ, "", "Accept: " + RestEmbeddedFormat.BINARY.mediaType())
+                        .body())
                 .contains(quoted("'key':'/w==','value':'MSAy'"));
     }
 
@@ -194,14 +195,14 @@ final class RestRequestsTest {
 
     @Test
     void whatIsBeyondALimitOrEncodedIsRefused() {
-        String headers = "{'key':'k'},".repeat(PostedRecords.HEADERS_MAX) + "{'key':'k'}";
+        String headers = "{'key':'k'},".repeat(RestProduceRecords.HEADERS_MAX) + "{'key':'k'}";
         String lines = "POST /topics/t/records?split=lines";
 
         assertRefused(
                 ask("POST /topics/t", "{'records':[{'value':'@'}]}", BINARY), 400, "/records/0/value is not Base64");
         assertRefused(ask("POST /topics/t", "{'records':[{'headers':[" + headers + "]}]}", JSON), 400, "1000 headers");
         assertRefused(ask("POST /topics/t", "{'records':[{'value':" + "[".repeat(5_000), JSON), 400, "nesting depth");
-        assertRefused(ask(lines, "\n".repeat(PostedRecords.ITEMS_MAX + 1)), 413, "50000 records");
+        assertRefused(ask(lines, "\n".repeat(RestProduceRecords.ITEMS_MAX + 1)), 413, "50000 records");
         assertRefused(ask(lines + "&key=" + "k".repeat(10_000), "\n".repeat(1_000)), 413, "keys and headers");
         assertRefused(ask(lines, "x", "Content-Encoding: gzip"), 415, "Content-Encoding");
     }
@@ -232,7 +233,7 @@ final class RestRequestsTest {
                 "Sec-Fetch-Site: same-site"
             })
     void aWebPageReachesNoRoute(String header) {
-        for (ApiRoute route : ApiRoute.values()) {
+        for (RestApiRoute route : RestApiRoute.values()) {
             assertRefused(
                     ask(route.method() + " " + route.path().replaceAll("\\{\\w+}", "0"), "", header), 403, "web pages");
         }
@@ -358,7 +359,7 @@ final class RestRequestsTest {
         ask("POST /topics/t/records", "x");
         ask("POST /topics/t/records?key=DISK_FULL", "x");
 
-        assertThat(gatekeeper.requests().metrics())
+        assertThat(authorizer.requests().metrics())
                 .contains(
                         "{protocol=\"rest\",request=\"WriteBody\"} 2", "request=\"WriteBody\",error=\"DISK_FULL\"} 1");
     }
@@ -366,18 +367,18 @@ final class RestRequestsTest {
     @Test
     void theOpenApiFileIsServedAndHasTheRoutesAndLimits() {
         assertThat(ask("GET /openapi.json", "").body())
-                .contains(RestApi.BODY_BYTES_MAX + " bytes", PostedRecords.ITEMS_MAX + " records");
+                .contains(RestApi.BODY_BYTES_MAX + " bytes", RestProduceRecords.ITEMS_MAX + " records");
         assertThat(OpenApiFile.child(OpenApiFile.ROOT, "paths").entrySet().stream()
                         .flatMap(path -> path.getValue().getAsJsonObject().keySet().stream()
                                 .map(method -> method.toUpperCase(Locale.ROOT) + " " + path.getKey())))
-                .containsExactlyElementsOf(Stream.of(ApiRoute.values())
+                .containsExactlyElementsOf(Stream.of(RestApiRoute.values())
                         .map(route -> route.method() + " " + route.path())
                         .toList());
     }
 
     @ParameterizedTest
     @EnumSource
-    void theOpenApiFileHasTheParametersOfEachRoute(ApiRoute route) {
+    void theOpenApiFileHasTheParametersOfEachRoute(RestApiRoute route) {
         JsonObject operation = OpenApiFile.operation(route);
         List<JsonElement> parameters = operation.has("parameters")
                 ? operation.getAsJsonArray("parameters").asList()
@@ -393,9 +394,9 @@ final class RestRequestsTest {
 
     @ParameterizedTest
     @EnumSource
-    void theExamplesOfTheOpenApiFileAreWritten(EmbeddedFormat format) {
+    void theExamplesOfTheOpenApiFileAreWritten(RestEmbeddedFormat format) {
         JsonObject content = OpenApiFile.child(
-                OpenApiFile.operation(ApiRoute.WRITE_BATCH), "requestBody", "content", format.mediaType());
+                OpenApiFile.operation(RestApiRoute.WRITE_BATCH), "requestBody", "content", format.mediaType());
 
         OpenApiFile.assertFits(OpenApiFile.child(content, "schema"), content.get("example"));
         assertThat(ask("POST /topics/t", content.get("example").toString(), "Content-Type: " + format.mediaType())
@@ -405,11 +406,11 @@ final class RestRequestsTest {
 
     private RestApi apiOf(BindableService service, Duration feedingMax) {
         return new RestApi(
-                gatekeeper,
+                authorizer,
                 new RestApi.Senders(
-                        request -> Identity.anonymous("127.0.0.1"),
+                        request -> CallerIdentity.anonymous("127.0.0.1"),
                         request -> request.header("Host").isEmpty()),
-                new LocalCalls(List.of(service), () -> isCutOff, feedingMax),
+                new InProcessGrpcInvoker(List.of(service), () -> isCutOff, feedingMax),
                 budgets);
     }
 
@@ -445,7 +446,7 @@ final class RestRequestsTest {
                 body,
                 new WebRequest.Link(here, here, Optional.empty(), () -> hasLeft)));
         response.onEnd().run();
-        Stream.of(ApiRoute.values())
+        Stream.of(RestApiRoute.values())
                 .filter(route -> route.match(target.getRawPath()).isPresent())
                 .forEach(route -> OpenApiFile.assertDescribes(route, response));
         return response;

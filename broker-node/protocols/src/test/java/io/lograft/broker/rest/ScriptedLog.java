@@ -3,8 +3,8 @@ package io.lograft.broker.rest;
 import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.transport.Responder;
-import io.lograft.client.core.produce.NamedStops;
+import io.lograft.broker.transport.GrpcUnaryResponder;
+import io.lograft.client.core.produce.NamedProducerFailures;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.FetchOneRequest;
@@ -55,7 +55,7 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
         if (key.matches("[A-Z]+_[A-Z_]+")) {
             response.addResultsBuilder()
                     .setFailure(ErrorCodes.failure(
-                            NamedStops.explain(new Failure(ErrorCode.valueOf(key), "planted"), "t-0", 1)));
+                            NamedProducerFailures.explain(new Failure(ErrorCode.valueOf(key), "planted"), "t-0", 1)));
             return;
         }
         response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));
@@ -76,7 +76,7 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
     @Override
     public void fetchOne(FetchOneRequest request, StreamObserver<FetchOneResponse> client) {
         requests.add(request);
-        Responder.answer(
+        GrpcUnaryResponder.respond(
                 client,
                 FetchOneResponse.newBuilder()
                         .addAllRecords(records.subList((int) request.getOffset(), records.size()))
@@ -89,22 +89,23 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
         requests.add(request);
         ReceiveOneResponse.Builder response = ReceiveOneResponse.newBuilder();
         if (request.getQueue().equals("endless")) {
-            Context.current().addListener(cancelled -> Responder.answer(client, response.build()), Runnable::run);
+            Context.current()
+                    .addListener(cancelled -> GrpcUnaryResponder.respond(client, response.build()), Runnable::run);
             return;
         }
         if (!records.isEmpty()) {
             response.setRecord(records.getFirst()).setAttempt(1).setReceipt("held");
         }
-        Responder.answer(client, response.build());
+        GrpcUnaryResponder.respond(client, response.build());
     }
 
     @Override
     public void settleOne(SettleOneRequest request, StreamObserver<SettleOneResponse> client) {
         requests.add(request);
         if (request.getReceipt().equals("held")) {
-            Responder.answer(client, SettleOneResponse.getDefaultInstance());
+            GrpcUnaryResponder.respond(client, SettleOneResponse.getDefaultInstance());
         } else {
-            Responder.refuse(client, ErrorCode.LEASE_LOST, "planted");
+            GrpcUnaryResponder.refuse(client, ErrorCode.LEASE_LOST, "planted");
         }
     }
 }

@@ -3,8 +3,8 @@ package io.lograft.broker.remote;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.remote.format.ObjectIndex.Chunk;
-import io.lograft.broker.remote.store.BytePace;
+import io.lograft.broker.remote.format.RemoteObjectIndex.Chunk;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class DownloadQuotaTest {
     private static final int BYTES_PER_SECOND = 100;
 
-    private final BytePace pace = new BytePace(BYTES_PER_SECOND);
+    private final RemoteTransferRateLimiter pace = new RemoteTransferRateLimiter(BYTES_PER_SECOND);
     private final TieredBroker broker = new TieredBroker(Long.MAX_VALUE, pace, 1024, UploadTest.TIERED);
     private List<Chunk> chunks;
 
@@ -32,7 +32,7 @@ final class DownloadQuotaTest {
     void allReadersShareTheRate() {
         long second = chunks.get(1).baseOffset();
         ReadCursor early = broker.open(chunks.get(2).baseOffset());
-        early.look();
+        early.poll();
         early.read(300, Integer.MAX_VALUE, ReadBuffers.unpooled().loan());
         broker.settle();
         ReadCursor late = broker.open(0);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ final class LostManifestTest {
     @Test
     void missingPagesAreReplacedByTheirObjects() {
         upload(200);
-        broker.store.objects.keySet().removeIf(key -> key.endsWith(RemoteKeys.PAGE));
+        broker.store.objects.keySet().removeIf(key -> key.endsWith(RemoteObjectKeys.PAGE));
 
         assertUploadsGoOn(0);
     }

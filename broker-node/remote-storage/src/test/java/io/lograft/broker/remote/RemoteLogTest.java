@@ -7,11 +7,11 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.log.retention.LocalLog;
+import io.lograft.broker.log.retention.LeaderLogSnapshot;
 import io.lograft.broker.log.retention.RetainedSegment;
-import io.lograft.broker.remote.format.Manifest;
-import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,30 +22,34 @@ import org.junit.jupiter.api.Test;
 
 /** A leader that continues what another leader has uploaded from a different log. */
 final class RemoteLogTest {
-    private static final Manifest.Topic TOPIC = new Manifest.Topic("orders", 1, 3, new TreeMap<>());
+    private static final RemoteManifest.Topic TOPIC = new RemoteManifest.Topic("orders", 1, 3, new TreeMap<>());
     private static final long LOG_END = 200;
 
     private RemoteLogRecord pointer = RemoteLogRecord.none(TieredBroker.ORDERS);
     private RemoteLog leader;
-    private Manifest manifest;
+    private RemoteManifest manifest;
     private long highWatermark = LOG_END;
     private long stableOffset = LOG_END;
 
     private void elect(int epoch) {
         leader = new RemoteLog(
-                pointer, new RemoteKeys("p/", epoch), RemoteLimits.withObjectBytes(100), new Random(1)::nextLong, 0);
+                pointer,
+                new RemoteObjectKeys("p/", epoch),
+                RemoteLogLimits.withObjectBytes(100),
+                new Random(1)::nextLong,
+                0);
     }
 
-    private void answer(RemoteEvent event) {
+    private void answer(RemoteLogEvent event) {
         leader.on(event, 0, new ArrayList<>());
     }
 
-    private RemoteEffect look(CompactionCheckpoint compaction) {
+    private RemoteLogEffect look(CompactionCheckpoint compaction) {
         return effectsOfLook(compaction).getFirst();
     }
 
-    private List<RemoteEffect> effectsOfLook(CompactionCheckpoint compaction) {
-        LocalLog log = new LocalLog(
+    private List<RemoteLogEffect> effectsOfLook(CompactionCheckpoint compaction) {
+        LeaderLogSnapshot log = new LeaderLogSnapshot(
                 0,
                 stableOffset,
                 highWatermark,
@@ -57,8 +61,8 @@ final class RemoteLogTest {
                 TierConfig.of(Map.of("remote.storage.enable", "true")),
                 true,
                 Long.MAX_VALUE);
-        List<RemoteEffect> effects = new ArrayList<>();
-        leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1, false), 0, effects);
+        List<RemoteLogEffect> effects = new ArrayList<>();
+        leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1, false), 0, effects);
         return effects;
     }
 
@@ -66,7 +70,7 @@ final class RemoteLogTest {
     void aTierKeepsExpiredRecordsWhileTheyAreHeldAndTellsOfThem() {
         for (long heldFrom : List.of(0L, LOG_END)) {
             elect(0);
-            LocalLog log = new LocalLog(
+            LeaderLogSnapshot log = new LeaderLogSnapshot(
                     0,
                     LOG_END,
                     LOG_END,
@@ -78,24 +82,24 @@ final class RemoteLogTest {
                     TierConfig.of(Map.of("remote.storage.enable", "true")),
                     true,
                     heldFrom);
-            List<RemoteEffect> effects = new ArrayList<>();
-            leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1_000, false), 0, effects);
+            List<RemoteLogEffect> effects = new ArrayList<>();
+            leader.on(new RemoteLogEvent.Tick(log, pointer, TOPIC, 1_000, false), 0, effects);
 
             assertThat(leader.expiredBelow()).hasValue(LOG_END);
             assertThat(effects.getFirst())
-                    .isInstanceOf(heldFrom == 0 ? RemoteEffect.Upload.class : RemoteEffect.StoreManifest.class);
+                    .isInstanceOf(heldFrom == 0 ? RemoteLogEffect.Upload.class : RemoteLogEffect.StoreManifest.class);
         }
     }
 
     private void uploadUpTo(long end, CompactionCheckpoint compaction) {
         stableOffset = end;
-        RemoteEffect.Upload upload = (RemoteEffect.Upload) look(compaction);
-        answer(new RemoteEvent.Uploaded(
+        RemoteLogEffect.Upload upload = (RemoteLogEffect.Upload) look(compaction);
+        answer(new RemoteLogEvent.Uploaded(
                 new RemoteObject(upload.key(), upload.fromOffset(), end, 100, 1, 1, 1, 1), List.of()));
-        manifest = ((RemoteEffect.StoreManifest) look(compaction)).manifest();
-        answer(new RemoteEvent.Succeeded());
-        pointer = ((RemoteEffect.Commit) look(compaction)).pointer();
-        answer(new RemoteEvent.Succeeded());
+        manifest = ((RemoteLogEffect.StoreManifest) look(compaction)).manifest();
+        answer(new RemoteLogEvent.Succeeded());
+        pointer = ((RemoteLogEffect.Commit) look(compaction)).pointer();
+        answer(new RemoteLogEvent.Succeeded());
         stableOffset = LOG_END;
     }
 
@@ -104,12 +108,12 @@ final class RemoteLogTest {
         elect(0);
         uploadUpTo(10, new CompactionCheckpoint(100, 0));
         elect(1);
-        assertThat(look(CompactionCheckpoint.NOTHING)).isInstanceOf(RemoteEffect.LoadManifest.class);
-        answer(new RemoteEvent.ManifestLoaded(manifest));
+        assertThat(look(CompactionCheckpoint.NOTHING)).isInstanceOf(RemoteLogEffect.LoadManifest.class);
+        answer(new RemoteLogEvent.ManifestLoaded(manifest));
         uploadUpTo(20, CompactionCheckpoint.NOTHING);
 
         // The value at offset 15 is in the backup, and its tombstone at 50 has expired before its upload.
-        RemoteEffect.Upload next = (RemoteEffect.Upload) look(new CompactionCheckpoint(100, 60));
+        RemoteLogEffect.Upload next = (RemoteLogEffect.Upload) look(new CompactionCheckpoint(100, 60));
 
         assertThat(next.fromOffset()).isZero();
     }
@@ -123,6 +127,6 @@ final class RemoteLogTest {
 
         highWatermark = LOG_END;
 
-        assertThat(look(CompactionCheckpoint.NOTHING)).isInstanceOf(RemoteEffect.Upload.class);
+        assertThat(look(CompactionCheckpoint.NOTHING)).isInstanceOf(RemoteLogEffect.Upload.class);
     }
 }

@@ -4,14 +4,14 @@ import static io.lograft.broker.remote.TieredBroker.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.store.ThreadedStoreCalls;
-import io.lograft.broker.service.offset.OffsetFinding;
-import io.lograft.broker.service.offset.OffsetQuestion;
-import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.service.offset.OffsetLookupQuery;
+import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
+import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.ReadCursor;
-import io.lograft.broker.service.read.ReadStart;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
@@ -58,16 +58,16 @@ final class RemoteReadTest {
         upload(30);
         RemoteObject object = broker.objects().getFirst();
         byte[] bytes = broker.store.objects.get(object.key());
-        Downloads downloads =
-                new Downloads(new ThreadedStoreCalls(broker.store, Runnable::run, new ThreadedStoreCalls.Counts()));
+        RemoteObjectDownloader downloader = new RemoteObjectDownloader(
+                new ThreadedAsyncObjectStore(broker.store, Runnable::run, new ThreadedAsyncObjectStore.Counts()));
 
         for (int at = 0; at < object.sizeBytes() + object.indexBytes(); at++) {
             bytes[at] ^= 0x10;
-            assertThatThrownBy(() -> downloads
+            assertThatThrownBy(() -> downloader
                             .index(object)
                             .join()
                             .chunks()
-                            .forEach(chunk -> downloads.chunk(object, chunk).join()))
+                            .forEach(chunk -> downloader.chunk(object, chunk).join()))
                     .hasMessageContaining(object.key() + " in remote storage is damaged");
             bytes[at] ^= 0x10;
         }
@@ -107,8 +107,8 @@ final class RemoteReadTest {
     void aStalledSearchHoldsNoThreadAndItsRetriesSendNoRequests() {
         upload(60);
         broker.isStalling = true;
-        OffsetQuestion question =
-                new OffsetQuestion(TieredBroker.ORDERS, -1, new Position.AtOrAfter(TieredBroker.BEGIN_MS + 23));
+        OffsetLookupQuery question =
+                new OffsetLookupQuery(TieredBroker.ORDERS, -1, new Position.AtOrAfter(TieredBroker.BEGIN_MS + 23));
         var attempts = List.of(broker.offsets().find(question), broker.offsets().find(question));
         broker.settle();
 
@@ -119,7 +119,7 @@ final class RemoteReadTest {
 
         broker.isStalling = false;
         broker.stalled.remove().run();
-        assertThat(attempts).allMatch(attempt -> ((OffsetFinding.Found) broker.await(attempt)).offset() == 23);
+        assertThat(attempts).allMatch(attempt -> ((OffsetLookupResult.Found) broker.await(attempt)).offset() == 23);
         long before = broker.gets();
         assertThat(broker.offset(question.position())).isEqualTo(23);
         assertThat(broker.gets()).isEqualTo(before);
@@ -161,7 +161,7 @@ final class RemoteReadTest {
         assertThat(broker.offset(new Position.AtOrAfter(TieredBroker.BEGIN_MS + 62)))
                 .isEqualTo(62);
         assertThat(broker.offset(new Position.GreatestTime())).isEqualTo(64);
-        assertThat(((OffsetFinding.Refused) broker.ask(new Position.AtOrAfter(0))).code())
+        assertThat(((OffsetLookupResult.Refused) broker.ask(new Position.AtOrAfter(0))).code())
                 .isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
 
         broker.store.refuses = call -> false;
@@ -214,7 +214,7 @@ final class RemoteReadTest {
         broker.ask(new Position.AgeOf(offset));
         long before = broker.gets();
 
-        OffsetFinding.Found found = (OffsetFinding.Found) broker.ask(new Position.AgeOf(offset));
+        OffsetLookupResult.Found found = (OffsetLookupResult.Found) broker.ask(new Position.AgeOf(offset));
 
         assertThat(found.timestampMs() - TieredBroker.BEGIN_MS)
                 .isBetween((offset - 1) * (offset - 1), (offset + 1) * (offset + 1));
@@ -229,10 +229,10 @@ final class RemoteReadTest {
         }
         broker.pass(4_000);
 
-        for (ReadStart.Style style : ReadStart.Style.values()) {
+        for (FetchStartPosition.Style style : FetchStartPosition.Style.values()) {
             for (int epoch : new int[] {0, 10}) {
                 long offset = 4L * epoch + 2;
-                assertThat(broker.drain(broker.open(new ReadStart(offset, -1, epoch, style))))
+                assertThat(broker.drain(broker.open(new FetchStartPosition(offset, -1, epoch, style))))
                         .startsWith(offset);
             }
         }

@@ -7,10 +7,10 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.BareHost;
-import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.LogDirectory;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.KeyHasher;
@@ -21,16 +21,16 @@ import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.remote.format.Downloads;
-import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.read.RemoteReads;
-import io.lograft.broker.remote.runtime.RemoteContext;
-import io.lograft.broker.remote.runtime.RemoteLogs;
-import io.lograft.broker.remote.store.BytePace;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.read.RemoteLogReader;
+import io.lograft.broker.remote.runtime.RemoteLogScheduler;
+import io.lograft.broker.remote.runtime.RemoteStorageContext;
+import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
@@ -39,38 +39,38 @@ import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.Ports;
-import io.lograft.broker.replica.runtime.ProduceWork;
-import io.lograft.broker.replica.runtime.RemoteSpec;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.RemoteLogSpec;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.offset.LeaderOffsets;
-import io.lograft.broker.service.offset.OffsetFinding;
-import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.offset.OffsetLookupQuery;
+import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.FetchOffsetValidator;
+import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
-import io.lograft.broker.service.read.ReadJudge;
-import io.lograft.broker.service.read.ReadStart;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.WriteBan;
+import io.lograft.broker.validation.TopicWriteBan;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -142,15 +142,15 @@ public final class TieredBroker implements Clock {
 
     private final EventLoop loop = EventLoop.withoutThread("all", this, () -> hasWork(true));
     private final PartitionRegistry registry = new PartitionRegistry();
-    private final RemoteLogs logs;
-    private final RemoteReads reads;
-    private final LeaderOffsets offsets;
+    private final RemoteLogScheduler logs;
+    private final RemoteLogReader reads;
+    private final LeaderOffsetLookup offsets;
     private final PartitionReader reader;
 
     /** Also the size of a segment. */
     private final int objectBytes;
 
-    private ReplicaHost host;
+    private DirectoryReplicaHost host;
     private ClusterImage image = ClusterImage.empty();
     private CleanupConfig cleanup = KEEPING_ALL;
     private boolean hasWork;
@@ -166,28 +166,34 @@ public final class TieredBroker implements Clock {
     }
 
     public TieredBroker(long uploadBytesPerSecond, int objectBytes, String... settings) {
-        this(uploadBytesPerSecond, BytePace.unlimited(), objectBytes, settings);
+        this(uploadBytesPerSecond, RemoteTransferRateLimiter.unlimited(), objectBytes, settings);
     }
 
-    public TieredBroker(long uploadBytesPerSecond, BytePace downloads, int objectBytes, String... settings) {
+    public TieredBroker(
+            long uploadBytesPerSecond, RemoteTransferRateLimiter downloads, int objectBytes, String... settings) {
         this.objectBytes = objectBytes;
-        StoreCalls calls = new ThreadedStoreCalls(
+        AsyncObjectStore calls = new ThreadedAsyncObjectStore(
                 store,
                 call -> (isStalling ? (Executor) stalled::add : loop).execute(call),
-                new ThreadedStoreCalls.Counts());
-        logs = new RemoteLogs(
-                new RemoteContext(
+                new ThreadedAsyncObjectStore.Counts());
+        logs = new RemoteLogScheduler(
+                new RemoteStorageContext(
                         () -> SELF, () -> image, this::propose, registry, calls, loop, loop, new Random(1)::nextLong),
-                new RemoteLogs.Settings(
-                        new RemoteLimits(objectBytes, 3, 5_000, 60_000), uploadBytesPerSecond, 20_000, 86_400_000),
-                id -> Interceptor.none());
-        reads = new RemoteReads(calls, 4 << 20, downloads, loop);
-        Leaderships leaderships =
-                id -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
-        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        offsets = new LeaderOffsets(registry, leaderships, barrier, partition -> loop, reads.times());
+                new RemoteLogScheduler.Settings(
+                        new RemoteLogLimits(objectBytes, 3, 5_000, 60_000), uploadBytesPerSecond, 20_000, 86_400_000),
+                id -> StateMachineInterceptor.none());
+        reads = new RemoteLogReader(calls, 4 << 20, downloads, loop);
+        PartitionLeaderLookup leaderLookup = id -> new PartitionLeaderLookup.NotLeaderError(
+                ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
+        FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        offsets = new LeaderOffsetLookup(registry, leaderLookup, barrier, partition -> loop, reads.times());
         reader = new PartitionReader(
-                registry, leaderships, new ReadJudge(leaderships, barrier), offsets, reads, ReadBuffers.unpooled());
+                registry,
+                leaderLookup,
+                new FetchOffsetValidator(leaderLookup, barrier),
+                offsets,
+                reads,
+                ReadBuffers.unpooled());
         openDisk();
         apply(List.of(
                 new MetadataRecord.ClusterRecord("cluster", MetadataVersion.LATEST),
@@ -228,11 +234,11 @@ public final class TieredBroker implements Clock {
             throw new AssertionError(failure);
         };
         try {
-            host = new ReplicaHost(
+            host = new DirectoryReplicaHost(
                     LogDirectory.open(disk, "boot"),
                     BareHost.setup(threads.loops("partition", 1, this), loop),
                     registry,
-                    new Ports(
+                    new ReplicaDependencies(
                             new ReplicationServer(() -> "cluster", registry),
                             new LeaderConnections(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                             UnansweredProposals.noneFails(),
@@ -294,19 +300,19 @@ public final class TieredBroker implements Clock {
         return image.hostedPartition(ORDERS).map(PartitionImage::leaderEpoch).orElse(-1);
     }
 
-    private CompletableFuture<CommandReply> propose(MetadataCommand command) {
-        CommandReply lost = CommandReply.refused(ErrorCode.REQUEST_TIMED_OUT, "no answer");
-        CommandReply reply = dropsCommand.test(command) ? lost : submit(command);
+    private CompletableFuture<MetadataCommandReply> propose(MetadataCommand command) {
+        MetadataCommandReply lost = MetadataCommandReply.refused(ErrorCode.REQUEST_TIMED_OUT, "no answer");
+        MetadataCommandReply reply = dropsCommand.test(command) ? lost : submit(command);
         return CompletableFuture.completedFuture(dropsReply.test(command) ? lost : reply);
     }
 
-    public CommandReply submit(MetadataCommand command) {
-        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+    public MetadataCommandReply submit(MetadataCommand command) {
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
         apply(decision.records());
         return decision.reply();
     }
 
-    public CommandReply alter(String... settings) {
+    public MetadataCommandReply alter(String... settings) {
         return submit(new MetadataCommand.AlterTopic("orders", parse(settings), new TreeSet<>(), false));
     }
 
@@ -378,7 +384,7 @@ public final class TieredBroker implements Clock {
     public void electWithLogUpTo(long endOffset) throws IOException {
         List<ByteBuffer> copies = new ArrayList<>();
         for (long next = 0; next < endOffset; ) {
-            LogRead.Batches read = (LogRead.Batches) log().read(next, 1 << 20, endOffset);
+            LogReadResult.Batches read = (LogReadResult.Batches) log().read(next, 1 << 20, endOffset);
             read.slices()
                     .forEach(slice -> copies.add(ByteBuffer.allocate(slice.remaining())
                             .put(slice.duplicate())
@@ -417,9 +423,9 @@ public final class TieredBroker implements Clock {
                     new TopicPartition("orders", 0),
                     LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(cleanup),
                     ProduceRules.of(1 << 20)
-                            .under(image.mirrors()
+                            .withWriteBan(image.mirrors()
                                     .readOnlyLink(topic.id())
-                                    .map(link -> new WriteBan("mirrored", true))),
+                                    .map(link -> new TopicWriteBan("mirrored", true))),
                     new PartitionConfiguration(
                             SELF.id(),
                             SELF.epoch(),
@@ -432,7 +438,7 @@ public final class TieredBroker implements Clock {
                             -1),
                     ReplicaSpec.Joining.NONE,
                     false,
-                    RemoteSpec.of(TierConfig.of(topic.configs()), pointer()),
+                    RemoteLogSpec.of(TierConfig.of(topic.configs()), pointer()),
                     topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });
@@ -452,7 +458,7 @@ public final class TieredBroker implements Clock {
         return reader;
     }
 
-    public LeaderOffsets offsets() {
+    public LeaderOffsetLookup offsets() {
         return offsets;
     }
 
@@ -464,7 +470,7 @@ public final class TieredBroker implements Clock {
         return registry;
     }
 
-    public RemoteLogs uploads() {
+    public RemoteLogScheduler uploads() {
         return logs;
     }
 
@@ -486,7 +492,7 @@ public final class TieredBroker implements Clock {
     public ProduceOutcome write(ByteBuffer batch) {
         CompletableFuture<ProduceOutcome> done = new CompletableFuture<>();
         assertThat(replica()
-                        .produce(new ProduceWork(
+                        .produce(new ProduceBatchRequest(
                                 batch,
                                 BatchHeader.read(batch, 0),
                                 RequiredAcks.ALL,
@@ -506,7 +512,7 @@ public final class TieredBroker implements Clock {
         PartitionLog log = log();
         Compaction.Host host = new Compaction.Host() {
             @Override
-            public boolean moved(long bytes) {
+            public boolean throttle(long bytes) {
                 return true;
             }
 
@@ -518,7 +524,7 @@ public final class TieredBroker implements Clock {
         CompactionPolicy.Plan plan =
                 log.compactionPlan(log.logEndOffset(), wallMs()).orElseThrow();
         log.compacted(
-                log.beginCompaction(plan, wallMs(), new Compaction.Means(1 << 16, 4096, host, new KeyHasher(1, 2)))
+                log.beginCompaction(plan, wallMs(), new Compaction.Context(1 << 16, 4096, host, new KeyHasher(1, 2)))
                         .run());
     }
 
@@ -529,28 +535,28 @@ public final class TieredBroker implements Clock {
         return await(done);
     }
 
-    public OffsetFinding ask(OffsetQuestion.Position position) {
-        return await(offsets.find(new OffsetQuestion(ORDERS, -1, position)));
+    public OffsetLookupResult ask(OffsetLookupQuery.Position position) {
+        return await(offsets.find(new OffsetLookupQuery(ORDERS, -1, position)));
     }
 
-    public long offset(OffsetQuestion.Position position) {
-        return ((OffsetFinding.Found) ask(position)).offset();
+    public long offset(OffsetLookupQuery.Position position) {
+        return ((OffsetLookupResult.Found) ask(position)).offset();
     }
 
-    public ReadCursor open(ReadStart start) {
+    public ReadCursor open(FetchStartPosition start) {
         ReadCursor cursor = reader.open(ORDERS, start, loop, () -> {});
         settle();
         return cursor;
     }
 
     public ReadCursor open(long offset) {
-        return open(new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED));
+        return open(new FetchStartPosition(offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED));
     }
 
     /** The offsets of the records that a cursor yields until it has to wait, without aborted ones and markers. */
     public List<Long> drain(ReadCursor cursor) {
         List<Long> read = new ArrayList<>();
-        while (cursor.look()) {
+        while (cursor.poll()) {
             ReadCursor.Batches batches =
                     cursor.read(300, Integer.MAX_VALUE, ReadBuffers.unpooled().loan());
             for (ByteBuffer slice : batches.aborted().emptiedIn(batches.slices())) {
@@ -579,11 +585,12 @@ public final class TieredBroker implements Clock {
         return store.calls.stream().filter(call -> call.startsWith("get ")).count();
     }
 
-    Downloads downloads() {
-        return new Downloads(new ThreadedStoreCalls(store, Runnable::run, new ThreadedStoreCalls.Counts()));
+    RemoteObjectDownloader downloads() {
+        return new RemoteObjectDownloader(
+                new ThreadedAsyncObjectStore(store, Runnable::run, new ThreadedAsyncObjectStore.Counts()));
     }
 
-    public Manifest manifest() {
+    public RemoteManifest manifest() {
         return downloads().manifest(pointer().manifestKey()).join();
     }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
@@ -107,8 +107,9 @@ final class UploadTest {
     @Test
     void aSweepSparesLaterLeadersAndForeignFiles() {
         upload(5);
-        String prefix = RemoteKeys.ofPartition("cluster", TieredBroker.ORDERS);
-        List<String> spared = List.of(new RemoteKeys(prefix, 1).key(RemoteKeys.OBJECT, 5, 7), prefix + "notes.txt");
+        String prefix = RemoteObjectKeys.ofPartition("cluster", TieredBroker.ORDERS);
+        List<String> spared =
+                List.of(new RemoteObjectKeys(prefix, 1).key(RemoteObjectKeys.OBJECT, 5, 7), prefix + "notes.txt");
         spared.forEach(key -> broker.store.objects.put(key, new byte[1]));
 
         broker.pass(90_000);

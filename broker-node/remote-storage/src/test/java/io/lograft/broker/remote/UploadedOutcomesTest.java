@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.remote.format.ObjectIndex;
-import io.lograft.broker.remote.format.UploadedOutcomes;
+import io.lograft.broker.remote.format.RemoteObjectIndex;
+import io.lograft.broker.remote.format.RemoteTransactionOutcomeFinder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchRewriter;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Producer 9 has an open transaction since offset 5, and its last marker has the number 3. */
 final class UploadedOutcomesTest {
-    private final UploadedOutcomes outcomes =
-            new UploadedOutcomes(List.of(new ProducerStatus(9, (short) 2, 0, 0, 3, 5, 0)));
+    private final RemoteTransactionOutcomeFinder outcomes =
+            new RemoteTransactionOutcomeFinder(List.of(new ProducerStatus(9, (short) 2, 0, 0, 3, 5, 0)));
 
     @Test
     void anEarlierTransactionOfTheProducerSaysNothing() {
-        ObjectIndex index = aborting(new AbortedTransaction(9, 2, 4, 5));
+        RemoteObjectIndex index = aborting(new AbortedTransaction(9, 2, 4, 5));
         outcomes.read(index, batchAt(1));
         outcomes.read(index, batchAt(2));
         assertThat(outcomes.markers()).isEmpty();
@@ -46,8 +46,8 @@ final class UploadedOutcomesTest {
         assertThat(outcomes.markers()).containsExactly(new TransactionMarker(9, (short) 2, Outcome.ABORT, 3));
     }
 
-    private static ObjectIndex aborting(AbortedTransaction... aborted) {
-        return new ObjectIndex(List.of(), List.of(aborted));
+    private static RemoteObjectIndex aborting(AbortedTransaction... aborted) {
+        return new RemoteObjectIndex(List.of(), List.of(aborted));
     }
 
     private static ByteBuffer batchAt(long offset) {

@@ -2,20 +2,20 @@ package io.lograft.broker.cluster;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.lograft.broker.cluster.session.SessionCore;
-import io.lograft.broker.cluster.session.SessionEffect;
-import io.lograft.broker.cluster.session.SessionEvent;
+import io.lograft.broker.cluster.session.BrokerSessionCore;
+import io.lograft.broker.cluster.session.BrokerSessionEffect;
+import io.lograft.broker.cluster.session.BrokerSessionEvent;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transport.Dialer;
-import io.lograft.metadata.codec.CommandCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
@@ -46,37 +46,37 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A broker's session with the controller: registers, sends heartbeats and commands, and receives metadata. It is the
- * shell of {@link SessionCore}. Methods may be called by any thread. State is owned by: metadata loop.
+ * shell of {@link BrokerSessionCore}. Methods may be called by any thread. State is owned by: metadata loop.
  */
 public final class BrokerSession implements ControllerLink, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
 
-    private final SessionConfig config;
+    private final BrokerSessionConfig config;
     private final EventLoop loop;
-    private final SessionListener listener;
+    private final BrokerSessionListener listener;
     private final ControllerChannels channels;
     private final ControllerFinder finder;
-    private final ImageKeeper keeper = new ImageKeeper();
+    private final MetadataImageTracker imageTracker = new MetadataImageTracker();
     private final ControllerCalls calls;
-    private final SharedBarrier barrier;
-    private final Driver<SessionEvent, SessionEffect> driver;
+    private final MetadataBarrierBatcher barrier;
+    private final StateMachineDriver<BrokerSessionEvent, BrokerSessionEffect> driver;
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
     private Supplier<BrokerVitals> vitals = BrokerVitals::getDefaultInstance;
-    private SessionStream stream;
+    private BrokerSessionStream stream;
     private volatile ByteString incarnation;
     private volatile String clusterId;
     private volatile long brokerEpoch;
     /** Null unless the present stream is registered. */
-    private volatile ControllerPlace controller;
+    private volatile ControllerEndpoint controller;
 
     /** Creates a session that is idle until {@link #start}. */
     public BrokerSession(
-            SessionConfig config,
+            BrokerSessionConfig config,
             EventLoop loop,
             Dialer dialer,
-            SessionListener listener,
-            Interceptor<SessionEvent, SessionEffect> interceptor) {
+            BrokerSessionListener listener,
+            StateMachineInterceptor<BrokerSessionEvent, BrokerSessionEffect> interceptor) {
         this.config = config;
         this.loop = loop;
         this.listener = listener;
@@ -86,15 +86,16 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         finder = new ControllerFinder(loop, channels, config.voters(), this::self);
         calls = new ControllerCalls(
                 loop,
-                keeper,
+                imageTracker,
                 () -> controller == null ? null : channels.to(controller),
                 config.limits().requestTimeoutMs());
-        barrier = new SharedBarrier(loop, () -> calls.barrier(clusterId));
-        SessionCore core = new SessionCore(
+        barrier = new MetadataBarrierBatcher(loop, () -> calls.barrier(clusterId));
+        BrokerSessionCore core = new BrokerSessionCore(
                 config.broker(),
                 config.limits().sessionTimeoutMs(),
                 config.limits().lostMax());
-        driver = new Driver<>(core::on, Driver.Shell.of(this::execute), loop.clock()::nowMs, interceptor);
+        driver = new StateMachineDriver<>(
+                core::on, StateMachineDriver.Shell.of(this::execute), loop.clock()::nowMs, interceptor);
     }
 
     /** Sets the source of the vitals that each heartbeat carries. To be called before {@link #start}. */
@@ -104,18 +105,18 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
 
     /** Starts searching for the controller, and keeps reconnecting until the session is closed or refused. */
     public void start() {
-        loop.scheduleEvery(config.limits().heartbeatMs(), () -> driver.on(new SessionEvent.HeartbeatDue()));
+        loop.scheduleEvery(config.limits().heartbeatMs(), () -> driver.on(new BrokerSessionEvent.HeartbeatDue()));
         loop.whileBusy(config.limits().heartbeatMs(), this::keepAlive);
-        post(new SessionEvent.SeekDue(0));
+        post(new BrokerSessionEvent.SeekDue(0));
     }
 
     /** Prevents session timeouts on both sides while the loop is busy with a large metadata change. */
     private void keepAlive() {
         if (controller != null) {
-            executeOnStream(new SessionEffect.SendHeartbeat());
+            executeOnStream(new BrokerSessionEffect.SendHeartbeat());
         }
         if (stream != null && stream.hasWaiting()) {
-            driver.on(new SessionEvent.Received());
+            driver.on(new BrokerSessionEvent.Received());
         }
     }
 
@@ -123,10 +124,10 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
      * Requests to be unfenced under this broker epoch, now and whenever the running broker is fenced again.
      *
      * @param lost replicas that may lack records; if they are too many for one command,
-     *     {@link SessionListener#registered} is called again for the rest
+     *     {@link BrokerSessionListener#registered} is called again for the rest
      */
     public void unfence(long epoch, List<LostReplica> lost) {
-        post(new SessionEvent.UnfenceWanted(epoch, List.copyOf(lost)));
+        post(new BrokerSessionEvent.UnfenceWanted(epoch, List.copyOf(lost)));
     }
 
     /**
@@ -135,7 +136,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
      */
     @Override
     public void registerAgain(String reason) {
-        post(new SessionEvent.RegistrationOutdated(reason));
+        post(new BrokerSessionEvent.RegistrationOutdated(reason));
     }
 
     /**
@@ -143,7 +144,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
      * first waits a limited time for replicas that are catching up.
      */
     public CompletableFuture<Void> drain() {
-        post(new SessionEvent.DrainWanted());
+        post(new BrokerSessionEvent.DrainWanted());
         return drained;
     }
 
@@ -151,13 +152,13 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     @Override
     public void close() {
         loop.execute(() -> {
-            driver.on(new SessionEvent.Closed());
+            driver.on(new BrokerSessionEvent.Closed());
             calls.close();
             channels.close();
         });
     }
 
-    private void post(SessionEvent event) {
+    private void post(BrokerSessionEvent event) {
         loop.execute(() -> driver.on(event));
     }
 
@@ -179,12 +180,12 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     /** The newest metadata; empty before the first contact with a controller. */
     @Override
     public ClusterImage image() {
-        return keeper.image();
+        return imageTracker.image();
     }
 
     /** Adds a listener, which receives the current image, if any, and every later one. */
     public void addListener(ImageListener imageListener) {
-        loop.execute(() -> keeper.addListener(imageListener));
+        loop.execute(() -> imageTracker.addListener(imageListener));
     }
 
     /** The epoch of the last registration, 0 before the first. */
@@ -201,7 +202,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
 
     /** The controller that this session is with; empty while there is none. */
     public Optional<BrokerId> controller() {
-        return Optional.ofNullable(controller).map(ControllerPlace::broker);
+        return Optional.ofNullable(controller).map(ControllerEndpoint::broker);
     }
 
     /** Returns the last known voters of the metadata quorum, or an empty set if none have been received. */
@@ -228,7 +229,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
      * Requests that other brokers take over the leadership of these partitions. Returns false if the request must be
      * retried, like {@link #proposeIsr}.
      */
-    public boolean requestHandOver(List<HandOverRequest> requests) {
+    public boolean requestLeadershipTransfer(List<HandOverRequest> requests) {
         return sendIfActive(() -> SessionRequest.newBuilder()
                 .setHandOver(encode(new MetadataCommand.HandOverLeadership(requests)))
                 .build());
@@ -243,7 +244,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     }
 
     private static ByteString encode(MetadataCommand command) {
-        return UnsafeByteOperations.unsafeWrap(CommandCodec.toBytes(command));
+        return UnsafeByteOperations.unsafeWrap(MetadataCommandCodec.toBytes(command));
     }
 
     /**
@@ -251,7 +252,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
      * request timeout. After {@code OUTCOME_UNKNOWN}, the command may or may not have been applied.
      */
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         return submit(command, config.limits().requestTimeoutMs());
     }
 
@@ -261,7 +262,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     }
 
     /** Submits a command like {@link #submit(MetadataCommand)}, but with the given timeout. */
-    public CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command, long timeoutMs) {
         return calls.submit(command, clusterId, timeoutMs);
     }
 
@@ -278,35 +279,35 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     public CompletableFuture<Void> whenCaughtUp(long index) {
         CompletableFuture<Void> reached = new CompletableFuture<>();
         Runnable task = () -> reached.complete(null);
-        loop.execute(() -> keeper.whenCaughtUp(index, task));
+        loop.execute(() -> imageTracker.whenCaughtUp(index, task));
         reached.whenComplete((done, cancelled) -> {
             if (cancelled != null) {
-                loop.execute(() -> keeper.forget(index, task));
+                loop.execute(() -> imageTracker.removeWaiter(index, task));
             }
         });
         return reached;
     }
 
-    private ControllerPlace self() {
+    private ControllerEndpoint self() {
         InetSocketAddress own = config.listener().get();
-        return new ControllerPlace(config.broker(), own.getHostString(), own.getPort());
+        return new ControllerEndpoint(config.broker(), own.getHostString(), own.getPort());
     }
 
     // ---- effects
 
-    private void execute(SessionEffect effect) {
+    private void execute(BrokerSessionEffect effect) {
         switch (effect) {
-            case SessionEffect.OnStream onStream -> executeOnStream(onStream);
-            case SessionEffect.ToBroker toBroker -> tellBroker(toBroker);
-            case SessionEffect.Seek seek ->
+            case BrokerSessionEffect.OnStream onStream -> executeOnStream(onStream);
+            case BrokerSessionEffect.ToBroker toBroker -> notifyBroker(toBroker);
+            case BrokerSessionEffect.Seek seek ->
                 finder.find(
                         clusterId,
-                        keeper.image(),
-                        found -> driver.on(found.<SessionEvent>map(
-                                        at -> new SessionEvent.ControllerFound(at.broker(), at.host(), at.port()))
-                                .orElseGet(() -> new SessionEvent.SeekFailed(seek.round()))));
-            case SessionEffect.Schedule later -> loop.schedule(later.delayMs(), () -> driver.on(later.event()));
-            case SessionEffect.ChangeIncarnation change -> incarnation = newIncarnation();
+                        imageTracker.image(),
+                        found -> driver.on(found.<BrokerSessionEvent>map(
+                                        at -> new BrokerSessionEvent.ControllerFound(at.broker(), at.host(), at.port()))
+                                .orElseGet(() -> new BrokerSessionEvent.SeekFailed(seek.round()))));
+            case BrokerSessionEffect.Schedule later -> loop.schedule(later.delayMs(), () -> driver.on(later.event()));
+            case BrokerSessionEffect.ChangeIncarnation change -> incarnation = newIncarnation();
         }
     }
 
@@ -318,36 +319,36 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 .flip());
     }
 
-    private void tellBroker(SessionEffect.ToBroker effect) {
+    private void notifyBroker(BrokerSessionEffect.ToBroker effect) {
         switch (effect) {
-            case SessionEffect.Connected connected ->
+            case BrokerSessionEffect.Connected connected ->
                 listener.registered(connected.brokerEpoch(), connected.isResumed());
-            case SessionEffect.Disconnected disconnected -> listener.disconnected();
-            case SessionEffect.Refused refused ->
+            case BrokerSessionEffect.Disconnected disconnected -> listener.disconnected();
+            case BrokerSessionEffect.Refused refused ->
                 listener.refused(new RemoteError(refused.code(), refused.message(), Map.of()));
-            case SessionEffect.Drained done -> drained.complete(null);
+            case BrokerSessionEffect.Drained done -> drained.complete(null);
         }
     }
 
-    private void executeOnStream(SessionEffect.OnStream effect) {
+    private void executeOnStream(BrokerSessionEffect.OnStream effect) {
         SessionRequest.Builder request = SessionRequest.newBuilder();
         switch (effect) {
-            case SessionEffect.Register register -> open(register);
-            case SessionEffect.SendUnfence unfence ->
+            case BrokerSessionEffect.Register register -> open(register);
+            case BrokerSessionEffect.SendUnfence unfence ->
                 stream.send(
                         request.setUnfence(encode(new MetadataCommand.UnfenceBroker(registration(), unfence.lost())))
                                 .build());
-            case SessionEffect.SendDrain drain ->
+            case BrokerSessionEffect.SendDrain drain ->
                 stream.send(request.setDrain(SessionRequest.Drain.getDefaultInstance())
                         .build());
-            case SessionEffect.SendHeartbeat heartbeat -> {
+            case BrokerSessionEffect.SendHeartbeat heartbeat -> {
                 request.getHeartbeatBuilder()
-                        .setAppliedIndex(keeper.image().index())
+                        .setAppliedIndex(imageTracker.image().index())
                         .setWallMs(loop.clock().wallMs())
                         .setVitals(vitals.get());
                 sendUnlessFull(request.build());
             }
-            case SessionEffect.Cancel cancel -> {
+            case BrokerSessionEffect.Cancel cancel -> {
                 LOG.info(
                         "the session of broker {} with its controller has ended: {}", config.broker(), cancel.reason());
                 stream.cancel(cancel.reason());
@@ -363,22 +364,22 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         }
     }
 
-    private void open(SessionEffect.Register register) {
-        SessionEvent.ControllerFound at = register.controller();
-        ControllerPlace voter = new ControllerPlace(at.broker(), at.host(), at.port());
-        keeper.restart();
-        stream = SessionStream.open(channels.to(voter), loop, new SessionStream.Events() {
+    private void open(BrokerSessionEffect.Register register) {
+        BrokerSessionEvent.ControllerFound at = register.controller();
+        ControllerEndpoint voter = new ControllerEndpoint(at.broker(), at.host(), at.port());
+        imageTracker.restart();
+        stream = BrokerSessionStream.open(channels.to(voter), loop, new BrokerSessionStream.Events() {
             @Override
-            public void received(SessionStream from, SessionResponse response) {
+            public void received(BrokerSessionStream from, SessionResponse response) {
                 if (from == stream) {
                     handle(voter, response);
                 }
             }
 
             @Override
-            public void ended(SessionStream from, RemoteError reason) {
+            public void ended(BrokerSessionStream from, RemoteError reason) {
                 if (from == stream) {
-                    driver.on(new SessionEvent.StreamFailed(reason.failure()));
+                    driver.on(new BrokerSessionEvent.StreamFailed(reason.failure()));
                 }
             }
         });
@@ -387,10 +388,10 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 .build());
     }
 
-    private SessionRequest.Register registerMessage(SessionEffect.Register register) {
-        SessionConfig.Directories directories = register.hasDirectories()
+    private SessionRequest.Register registerMessage(BrokerSessionEffect.Register register) {
+        BrokerSessionConfig.Directories directories = register.hasDirectories()
                 ? config.directories().get()
-                : new SessionConfig.Directories(List.of(), false);
+                : new BrokerSessionConfig.Directories(List.of(), false);
         return SessionRequest.Register.newBuilder()
                 .setClusterId(clusterId)
                 .setBrokerId(config.broker().value())
@@ -402,7 +403,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 .setHasOfflineDirectories(!directories.isComplete())
                 .setMetadataVersion(MetadataVersion.LATEST)
                 .setBrokerEpoch(register.brokerEpoch())
-                .setKnownIndex(keeper.image().index())
+                .setKnownIndex(imageTracker.image().index())
                 .build();
     }
 
@@ -411,12 +412,12 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     /**
      * Handles a message from the controller. It is validated like client input, so that it cannot crash this broker.
      */
-    private void handle(ControllerPlace voter, SessionResponse response) {
-        driver.on(new SessionEvent.Received());
+    private void handle(ControllerEndpoint voter, SessionResponse response) {
+        driver.on(new BrokerSessionEvent.Received());
         switch (response.getMessageCase()) {
             case REGISTERED -> registered(voter, response.getRegistered());
-            case IMAGE_PART -> imageStep(keeper.take(response.getImagePart()));
-            case CHANGE -> imageStep(keeper.take(response.getChange()));
+            case IMAGE_PART -> imageStep(imageTracker.apply(response.getImagePart()));
+            case CHANGE -> imageStep(imageTracker.apply(response.getChange()));
             case ISR_REFUSALS -> proposalsRefused(response.getIsrRefusals());
             case UNFENCE_REFUSED -> unfenceRefused(response.getUnfenceRefused());
             case VOTERS -> votersReceived(response.getVoters());
@@ -441,30 +442,30 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         listener.votersKnown(voters, stalled);
     }
 
-    private void registered(ControllerPlace voter, SessionResponse.Registered answer) {
+    private void registered(ControllerEndpoint voter, SessionResponse.Registered response) {
 
-        clusterId = answer.getClusterId();
-        brokerEpoch = answer.getBrokerEpoch();
+        clusterId = response.getClusterId();
+        brokerEpoch = response.getBrokerEpoch();
         controller = voter;
         LOG.info(
                 "broker {} is registered with controller {} of term {}, epoch {}{}",
                 config.broker(),
                 voter.broker(),
-                answer.getControllerTerm(),
+                response.getControllerTerm(),
                 brokerEpoch,
-                answer.getResumed() ? " (resumed)" : "");
-        driver.on(new SessionEvent.Registered(brokerEpoch, answer.getResumed()));
+                response.getResumed() ? " (resumed)" : "");
+        driver.on(new BrokerSessionEvent.Registered(brokerEpoch, response.getResumed()));
         calls.controllerChanged();
     }
 
-    private void imageStep(ImageKeeper.Outcome outcome) {
+    private void imageStep(MetadataImageTracker.Outcome outcome) {
         switch (outcome) {
-            case APPLIED -> driver.on(new SessionEvent.ImageChanged(keeper.image()));
+            case APPLIED -> driver.on(new BrokerSessionEvent.ImageChanged(imageTracker.image()));
             case UNCHANGED -> {}
             case OUT_OF_STEP ->
                 drop("its metadata does not follow this broker's at index "
-                        + keeper.image().index());
-            case MALFORMED -> drop("this build cannot read its metadata: " + keeper.fault());
+                        + imageTracker.image().index());
+            case MALFORMED -> drop("this build cannot read its metadata: " + imageTracker.fault());
         }
     }
 
@@ -473,7 +474,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 "broker {} stays fenced for now: {}",
                 config.broker(),
                 refused.getFailure().getMessage());
-        driver.on(new SessionEvent.UnfenceRefused(refused.getRetryAfterMs()));
+        driver.on(new BrokerSessionEvent.UnfenceRefused(refused.getRetryAfterMs()));
     }
 
     private void proposalsRefused(SessionResponse.IsrRefusals refusals) {
@@ -497,6 +498,6 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     }
 
     private void drop(String reason) {
-        driver.on(new SessionEvent.StreamFailed(ErrorCode.UNAVAILABLE, reason));
+        driver.on(new BrokerSessionEvent.StreamFailed(ErrorCode.UNAVAILABLE, reason));
     }
 }

@@ -6,11 +6,11 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.ReplyCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.BarrierRequest;
 import io.lograft.proto.v1.BarrierResponse;
@@ -41,10 +41,10 @@ final class ControllerCalls {
     private static final int CALLS_MAX = 1_024;
     private static final long RETRY_MS = 50;
     /** How long before the call's deadline the controller abandons a voter change. */
-    private static final long ANSWER_MS_MAX = 1_000;
+    private static final long RESPONSE_MARGIN_MS_MAX = 1_000;
 
     private final EventLoop loop;
-    private final ImageKeeper keeper;
+    private final MetadataImageTracker imageTracker;
     private final Supplier<ManagedChannel> controller;
     private final long timeoutMs;
     private final Set<Call> open = new LinkedHashSet<>();
@@ -70,7 +70,7 @@ final class ControllerCalls {
         abstract void end(ErrorCode error, String message);
 
         /** Returns true if the call must not be retried, because it may have taken effect and is not idempotent. */
-        abstract boolean isOver(RemoteError failure);
+        abstract boolean isTerminal(RemoteError failure);
 
         final void begin() {
             if (isClosed || open.size() >= CALLS_MAX) {
@@ -111,7 +111,7 @@ final class ControllerCalls {
         }
 
         void failed(RemoteError failure) {
-            if (isOver(failure)) {
+            if (isTerminal(failure)) {
                 finish(failure.code(), failure.message());
             } else {
                 retryLater();
@@ -136,11 +136,11 @@ final class ControllerCalls {
             return true;
         }
 
-        final <T> StreamObserver<T> onLoop(Consumer<T> answered) {
+        final <T> StreamObserver<T> onLoop(Consumer<T> onResponse) {
             return new StreamObserver<>() {
                 @Override
-                public void onNext(T answer) {
-                    loop.execute(() -> answered.accept(answer));
+                public void onNext(T response) {
+                    loop.execute(() -> onResponse.accept(response));
                 }
 
                 @Override
@@ -156,18 +156,19 @@ final class ControllerCalls {
         }
     }
 
-    ControllerCalls(EventLoop loop, ImageKeeper keeper, Supplier<ManagedChannel> controller, long timeoutMs) {
+    ControllerCalls(
+            EventLoop loop, MetadataImageTracker imageTracker, Supplier<ManagedChannel> controller, long timeoutMs) {
         this.loop = loop;
-        this.keeper = keeper;
+        this.imageTracker = imageTracker;
         this.controller = controller;
         this.timeoutMs = timeoutMs;
     }
 
     private final class Submission extends Call {
         private final SubmitRequest request;
-        private final CompletableFuture<CommandReply> outcome;
+        private final CompletableFuture<MetadataCommandReply> outcome;
 
-        Submission(SubmitRequest request, CompletableFuture<CommandReply> outcome, long allowedMs) {
+        Submission(SubmitRequest request, CompletableFuture<MetadataCommandReply> outcome, long allowedMs) {
             super(allowedMs);
             this.request = request;
             this.outcome = outcome;
@@ -175,13 +176,13 @@ final class ControllerCalls {
 
         @Override
         void send(Channel channel, long leftMs) {
-            stub(channel, leftMs).submit(request, onLoop(this::answered));
+            stub(channel, leftMs).submit(request, onLoop(this::onResponse));
         }
 
-        private void answered(SubmitResponse answer) {
-            CommandReply reply;
+        private void onResponse(SubmitResponse response) {
+            MetadataCommandReply reply;
             try {
-                reply = ReplyCodec.fromBytes(answer.getReply().toByteArray());
+                reply = MetadataReplyCodec.fromBytes(response.getReply().toByteArray());
             } catch (IllegalArgumentException | UnknownMetadataException malformed) {
                 String why = "the controller's response is invalid: " + malformed.getMessage();
                 finish(ErrorCode.OUTCOME_UNKNOWN, why);
@@ -190,7 +191,7 @@ final class ControllerCalls {
             if (isNothingDone(reply.error())) {
                 retryLater();
             } else {
-                keeper.whenCaughtUp(answer.getIndex(), () -> {
+                imageTracker.whenCaughtUp(response.getIndex(), () -> {
                     if (remove()) {
                         outcome.complete(reply);
                     }
@@ -199,7 +200,7 @@ final class ControllerCalls {
         }
 
         @Override
-        boolean isOver(RemoteError failure) {
+        boolean isTerminal(RemoteError failure) {
             return !isNothingDone(failure.code());
         }
 
@@ -207,7 +208,7 @@ final class ControllerCalls {
         void end(ErrorCode error, String message) {
             // A call that broke off may have been carried out.
             boolean isUnknown = error == ErrorCode.UNAVAILABLE || error == ErrorCode.REQUEST_TIMED_OUT;
-            outcome.complete(CommandReply.refused(isUnknown ? ErrorCode.OUTCOME_UNKNOWN : error, message));
+            outcome.complete(MetadataCommandReply.refused(isUnknown ? ErrorCode.OUTCOME_UNKNOWN : error, message));
         }
     }
 
@@ -223,19 +224,19 @@ final class ControllerCalls {
 
         @Override
         void send(Channel channel, long leftMs) {
-            stub(channel, leftMs).barrier(request, onLoop(this::answered));
+            stub(channel, leftMs).barrier(request, onLoop(this::onResponse));
         }
 
-        private void answered(BarrierResponse answer) {
-            keeper.whenCaughtUp(answer.getIndex(), () -> {
+        private void onResponse(BarrierResponse response) {
+            imageTracker.whenCaughtUp(response.getIndex(), () -> {
                 if (remove()) {
-                    outcome.complete(answer.getIndex());
+                    outcome.complete(response.getIndex());
                 }
             });
         }
 
         @Override
-        boolean isOver(RemoteError failure) {
+        boolean isTerminal(RemoteError failure) {
             return failure.code() == ErrorCode.CLUSTER_ID_MISMATCH;
         }
 
@@ -265,19 +266,19 @@ final class ControllerCalls {
                                     .setTimeoutMs(workMs(leftMs))
                                     .setIsRepeated(isRepeated)
                                     .build(),
-                            onLoop(this::answered));
+                            onLoop(this::onResponse));
         }
 
         /**
          * Returns the controller's timeout. It is shorter than the call's, so that the outcome can still be reported.
          */
         private static int workMs(long leftMs) {
-            return (int) Math.max(1, leftMs - Math.min(ANSWER_MS_MAX, leftMs / 4));
+            return (int) Math.max(1, leftMs - Math.min(RESPONSE_MARGIN_MS_MAX, leftMs / 4));
         }
 
-        private void answered(ChangeVotersResponse answer) {
+        private void onResponse(ChangeVotersResponse response) {
             if (remove()) {
-                outcome.complete(answer);
+                outcome.complete(response);
             }
         }
 
@@ -287,7 +288,7 @@ final class ControllerCalls {
          */
         @Override
         void failed(RemoteError failure) {
-            if (failure.code() == ErrorCode.OUTCOME_UNKNOWN && leftMs() > ANSWER_MS_MAX) {
+            if (failure.code() == ErrorCode.OUTCOME_UNKNOWN && leftMs() > RESPONSE_MARGIN_MS_MAX) {
                 isRepeated = true;
                 retryLater();
             } else if (isRepeated && failure.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS) {
@@ -298,7 +299,7 @@ final class ControllerCalls {
         }
 
         @Override
-        boolean isOver(RemoteError failure) {
+        boolean isTerminal(RemoteError failure) {
             return !isNothingDone(failure.code());
         }
 
@@ -321,20 +322,20 @@ final class ControllerCalls {
         return error == ErrorCode.NOT_CONTROLLER || error == ErrorCode.CONTROLLER_UNAVAILABLE;
     }
 
-    CompletableFuture<CommandReply> submit(MetadataCommand command, String clusterId, long allowedMs) {
-        CompletableFuture<CommandReply> outcome = new CompletableFuture<>();
-        ByteString bytes = UnsafeByteOperations.unsafeWrap(CommandCodec.toBytes(command));
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command, String clusterId, long allowedMs) {
+        CompletableFuture<MetadataCommandReply> outcome = new CompletableFuture<>();
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(MetadataCommandCodec.toBytes(command));
         SubmitRequest request = SubmitRequest.newBuilder()
                 .setClusterId(clusterId)
                 .setCommand(bytes)
                 .build();
         if (!loop.tryExecute(() -> new Submission(request, outcome, allowedMs).begin())) {
-            outcome.complete(CommandReply.refused(ErrorCode.BUSY, "the metadata loop is overloaded"));
+            outcome.complete(MetadataCommandReply.refused(ErrorCode.BUSY, "the metadata loop is overloaded"));
         }
         return outcome;
     }
 
-    /** Starts a metadata barrier. Must be called on the loop; other threads use {@link SharedBarrier}. */
+    /** Starts a metadata barrier. Must be called on the loop; other threads use {@link MetadataBarrierBatcher}. */
     CompletableFuture<Long> barrier(String clusterId) {
         CompletableFuture<Long> outcome = new CompletableFuture<>();
         new Barrier(BarrierRequest.newBuilder().setClusterId(clusterId).build(), outcome).begin();

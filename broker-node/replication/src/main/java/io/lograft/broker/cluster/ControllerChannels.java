@@ -22,7 +22,7 @@ final class ControllerChannels implements AutoCloseable {
     }
 
     /** Returns the channel to an endpoint, and resets its reconnect backoff. */
-    ManagedChannel to(ControllerPlace place) {
+    ManagedChannel to(ControllerEndpoint place) {
         ManagedChannel channel =
                 channels.computeIfAbsent(place.address(), at -> dialer.channel(place.host(), place.port()));
         channel.resetConnectBackoff();
@@ -30,7 +30,7 @@ final class ControllerChannels implements AutoCloseable {
     }
 
     /** Makes the next call resolve the host name again and use a new connection. Calls in flight continue. */
-    void reconnect(ControllerPlace place) {
+    void reconnect(ControllerEndpoint place) {
         ManagedChannel channel = channels.get(place.address());
         if (channel != null) {
             channel.enterIdle();
@@ -38,8 +38,8 @@ final class ControllerChannels implements AutoCloseable {
     }
 
     /** Shuts down the channels to all other endpoints. Their calls in flight still complete. */
-    void keepOnly(Collection<ControllerPlace> places) {
-        Set<String> kept = places.stream().map(ControllerPlace::address).collect(Collectors.toSet());
+    void keepOnly(Collection<ControllerEndpoint> endpoints) {
+        Set<String> kept = endpoints.stream().map(ControllerEndpoint::address).collect(Collectors.toSet());
         channels.entrySet().removeIf(entry -> {
             boolean isGone = !kept.contains(entry.getKey());
             if (isGone) {

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ControllerFinder {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerFinder.class);
-    private static final long ANSWER_TIMEOUT_MS = 1_000;
+    private static final long RESPONSE_TIMEOUT_MS = 1_000;
     private static final long ROUND_MS = 150;
     /** Longer than a round plus the backoff after it, so that a request is always waiting at each voter. */
     private static final int WAIT_MS = 300;
@@ -50,10 +50,10 @@ final class ControllerFinder {
     private final EventLoop loop;
     private final ControllerChannels channels;
     private final List<VoterAddress> configured;
-    private final Supplier<ControllerPlace> self;
+    private final Supplier<ControllerEndpoint> self;
     private volatile VoterSet learned = VoterSet.UNKNOWN;
     /** The controller's address, from the last response that contained one. */
-    private Optional<ControllerPlace> hint = Optional.empty();
+    private Optional<ControllerEndpoint> hint = Optional.empty();
 
     /**
      * Creates an idle finder.
@@ -64,7 +64,7 @@ final class ControllerFinder {
             EventLoop loop,
             ControllerChannels channels,
             List<VoterAddress> configured,
-            Supplier<ControllerPlace> self) {
+            Supplier<ControllerEndpoint> self) {
         this.loop = loop;
         this.channels = channels;
         this.configured = configured;
@@ -89,66 +89,66 @@ final class ControllerFinder {
      *
      * @param image the newest metadata that this broker has
      */
-    void find(String clusterId, ClusterImage image, Consumer<Optional<ControllerPlace>> callback) {
-        Collection<ControllerPlace> places = places(image);
-        channels.keepOnly(places);
+    void find(String clusterId, ClusterImage image, Consumer<Optional<ControllerEndpoint>> callback) {
+        Collection<ControllerEndpoint> endpoints = endpoints(image);
+        channels.keepOnly(endpoints);
         Round round = new Round(clusterId, callback);
         loop.schedule(ROUND_MS, round::timeOver);
-        places.forEach(round::ask);
+        endpoints.forEach(round::query);
     }
 
     /** Returns the endpoints to query, without duplicates. */
-    private Collection<ControllerPlace> places(ClusterImage image) {
+    private Collection<ControllerEndpoint> endpoints(ClusterImage image) {
         List<VoterAddress> voters =
                 Stream.concat(learned.addresses().stream(), configured.stream()).toList();
-        Stream<ControllerPlace> registered = voters.stream()
+        Stream<ControllerEndpoint> registered = voters.stream()
                 .map(VoterAddress::broker)
                 .distinct()
                 .flatMap(id -> image.broker(id).stream())
-                .map(broker -> ControllerPlace.of(broker.id(), broker.address()));
-        Map<String, ControllerPlace> places = new LinkedHashMap<>();
-        Stream.of(hint.stream(), voters.stream().map(ControllerPlace::of), registered, Stream.of(self.get()))
+                .map(broker -> ControllerEndpoint.of(broker.id(), broker.address()));
+        Map<String, ControllerEndpoint> endpoints = new LinkedHashMap<>();
+        Stream.of(hint.stream(), voters.stream().map(ControllerEndpoint::of), registered, Stream.of(self.get()))
                 .flatMap(stream -> stream)
-                .filter(ControllerPlace::isReachable)
-                .forEach(place -> places.putIfAbsent(place.address(), place));
-        return places.values();
+                .filter(ControllerEndpoint::isValid)
+                .forEach(place -> endpoints.putIfAbsent(place.address(), place));
+        return endpoints.values();
     }
 
     private final class Round {
         private final String clusterId;
-        private final Consumer<Optional<ControllerPlace>> callback;
+        private final Consumer<Optional<ControllerEndpoint>> callback;
         private final Set<String> asked = new HashSet<>();
-        private Optional<ControllerPlace> stranger = Optional.empty();
+        private Optional<ControllerEndpoint> foreignController = Optional.empty();
         private boolean isOwnClusterUp;
         private int missing;
         private boolean isFound;
-        private boolean isVain;
+        private boolean isFailureReported;
 
-        Round(String clusterId, Consumer<Optional<ControllerPlace>> callback) {
+        Round(String clusterId, Consumer<Optional<ControllerEndpoint>> callback) {
             this.clusterId = clusterId;
             this.callback = callback;
         }
 
-        void ask(ControllerPlace place) {
+        void query(ControllerEndpoint place) {
             if (!asked.add(place.address())) {
                 return;
             }
             missing++;
             ControllerServiceGrpc.newStub(channels.to(place))
-                    .withDeadlineAfter(ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .withDeadlineAfter(RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .findController(
                             FindControllerRequest.newBuilder()
                                     .setWaitMs(WAIT_MS)
                                     .build(),
                             new StreamObserver<>() {
                                 @Override
-                                public void onNext(FindControllerResponse answer) {
-                                    loop.execute(() -> answered(place, answer));
+                                public void onNext(FindControllerResponse response) {
+                                    loop.execute(() -> onResponse(place, response));
                                 }
 
                                 @Override
                                 public void onError(Throwable failure) {
-                                    loop.execute(Round.this::failed);
+                                    loop.execute(Round.this::queryEnded);
                                 }
 
                                 @Override
@@ -158,24 +158,24 @@ final class ControllerFinder {
                             });
         }
 
-        private void answered(ControllerPlace asked, FindControllerResponse answer) {
+        private void onResponse(ControllerEndpoint asked, FindControllerResponse response) {
             try {
-                judge(asked, answer);
+                evaluate(asked, response);
             } catch (IllegalArgumentException malformed) {
                 LOG.warn("{} sent an invalid response: {}", asked, malformed.getMessage());
             }
-            failed();
+            queryEnded();
         }
 
-        private void judge(ControllerPlace asked, FindControllerResponse answer) {
+        private void evaluate(ControllerEndpoint asked, FindControllerResponse response) {
             // Brokers of older versions do not send their id.
-            ControllerPlace place = answer.hasBrokerId()
-                    ? new ControllerPlace(new BrokerId(answer.getBrokerId()), asked.host(), asked.port())
+            ControllerEndpoint place = response.hasBrokerId()
+                    ? new ControllerEndpoint(new BrokerId(response.getBrokerId()), asked.host(), asked.port())
                     : asked;
-            boolean isController = answer.getControllerId() == place.broker().value();
+            boolean isController = response.getControllerId() == place.broker().value();
             boolean isOther = !clusterId.isEmpty()
-                    && !answer.getClusterId().isEmpty()
-                    && !answer.getClusterId().equals(clusterId);
+                    && !response.getClusterId().isEmpty()
+                    && !response.getClusterId().equals(clusterId);
             if (isOther || (!isController && !place.equals(asked))) {
                 // The name may have had an outdated IP address, and the broker that it stands for may be the
                 // controller.
@@ -185,44 +185,44 @@ final class ControllerFinder {
                 LOG.warn(
                         "{} belongs to cluster {}, but this broker belongs to {}",
                         place,
-                        answer.getClusterId(),
+                        response.getClusterId(),
                         clusterId);
-                stranger = isController ? Optional.of(place) : stranger;
+                foreignController = isController ? Optional.of(place) : foreignController;
                 return;
             }
-            isOwnClusterUp |= !answer.getClusterId().isEmpty();
+            isOwnClusterUp |= !response.getClusterId().isEmpty();
             if (isController) {
                 found(Optional.of(place));
-            } else if (answer.hasController() && !isFound) {
-                follow(answer.getController());
+            } else if (response.hasController() && !isFound) {
+                follow(response.getController());
             }
             learn(VoterSet.parse(
-                    answer.getVoters().getIndex(), answer.getVoters().getVotersList()));
+                    response.getVoters().getIndex(), response.getVoters().getVotersList()));
         }
 
         private void follow(BrokerEndpoint controller) {
-            ControllerPlace place = new ControllerPlace(
+            ControllerEndpoint place = new ControllerEndpoint(
                     new BrokerId(controller.getBrokerId()), controller.getHost(), controller.getPort());
-            if (place.isReachable()) {
+            if (place.isValid()) {
                 hint = Optional.of(place);
-                ask(place);
+                query(place);
             }
         }
 
         /** Counts a query as ended, and finishes the round after the last one. */
-        private void failed() {
+        private void queryEnded() {
             missing--;
             if (missing > 0) {
                 return;
             }
-            if (isOwnClusterUp || stranger.isEmpty()) {
+            if (isOwnClusterUp || foreignController.isEmpty()) {
                 timeOver();
             } else {
-                found(stranger);
+                found(foreignController);
             }
         }
 
-        private void found(Optional<ControllerPlace> controller) {
+        private void found(Optional<ControllerEndpoint> controller) {
             if (!isFound) {
                 isFound = true;
                 callback.accept(controller);
@@ -230,8 +230,8 @@ final class ControllerFinder {
         }
 
         private void timeOver() {
-            if (!isFound && !isVain) {
-                isVain = true;
+            if (!isFound && !isFailureReported) {
+                isFailureReported = true;
                 callback.accept(Optional.empty());
             }
         }

@@ -1,8 +1,8 @@
 package io.lograft.broker.cluster;
 
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,7 +14,7 @@ public interface ControllerLink {
     BrokerRef registration();
 
     /** Submits a command, and completes once {@link #image} contains the change. */
-    CompletableFuture<CommandReply> submit(MetadataCommand command);
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command);
 
     /** Registers under a new epoch, and has the former registration fenced in the same step. */
     void registerAgain(String reason);

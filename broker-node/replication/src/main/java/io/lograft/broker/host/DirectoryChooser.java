@@ -2,9 +2,9 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.host.life.LifeEvent;
-import io.lograft.broker.host.life.Place;
-import io.lograft.metadata.codec.CommandParts;
+import io.lograft.broker.host.life.ReplicaLifecycleEvent;
+import io.lograft.broker.host.life.ReplicaLocation;
+import io.lograft.metadata.codec.MetadataCommandSplitter;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;
@@ -20,38 +20,38 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Chooses log directories for new replicas with {@link DirectoryChoice}, and submits the assignments to the controller.
- * Replicas that arrive together, such as those of one topic, share one measurement and one command. Owned by: metadata
- * loop.
+ * Chooses log directories for new replicas with {@link DirectoryPlacementPolicy}, and submits the assignments to the
+ * controller. Replicas that arrive together, such as those of one topic, share one measurement and one command. Owned
+ * by: metadata loop.
  */
 final class DirectoryChooser {
     private static final long RETRY_MS = 1_000;
 
     private final ControllerLink controller;
     private final EventLoop loop;
-    private final DirectoryRequests requests;
-    private final DirectoryHosts hosts;
-    private final Supplier<List<Place>> planned;
-    private final BiConsumer<TopicPartition, LifeEvent> lives;
+    private final DirectoryAssignmentSender requests;
+    private final LogDirectoryRegistry hosts;
+    private final Supplier<List<ReplicaLocation>> planned;
+    private final BiConsumer<TopicPartition, ReplicaLifecycleEvent> lifecycles;
     private Map<PartitionId, TopicPartition> waiting = new LinkedHashMap<>();
 
     /** Creates a chooser. {@code planned} supplies the replicas that are about to be created. */
     DirectoryChooser(
             ControllerLink controller,
-            DirectoryRequests requests,
+            DirectoryAssignmentSender requests,
             EventLoop loop,
-            DirectoryHosts hosts,
-            Supplier<List<Place>> planned,
-            BiConsumer<TopicPartition, LifeEvent> lives) {
+            LogDirectoryRegistry hosts,
+            Supplier<List<ReplicaLocation>> planned,
+            BiConsumer<TopicPartition, ReplicaLifecycleEvent> lifecycles) {
         this.controller = controller;
         this.loop = loop;
         this.requests = requests;
         this.hosts = hosts;
         this.planned = planned;
-        this.lives = lives;
+        this.lifecycles = lifecycles;
     }
 
-    /** Executes {@link LifeEffect.Choose}. */
+    /** Executes {@link ReplicaLifecycleEffect.Choose}. */
     void choose(TopicPartition name, PartitionId id) {
         if (waiting.isEmpty()) {
             loop.execute(this::chooseAll);
@@ -64,39 +64,40 @@ final class DirectoryChooser {
         waiting = new LinkedHashMap<>();
         // Assigning a directory to a replica that has been given one meanwhile would move it.
         names.keySet().removeIf(id -> !requests.assigned(id).equals(Optional.of(DirectoryId.UNASSIGNED)));
-        Map<DirectoryId, DirectoryChoice.Candidate> candidates = new LinkedHashMap<>();
+        Map<DirectoryId, DirectoryPlacementPolicy.Candidate> candidates = new LinkedHashMap<>();
         hosts.usable().forEach(host -> candidates.put(host.id(), measure(host)));
         if (candidates.isEmpty() || names.isEmpty()) {
             return;
         }
         planned.get().stream()
-                .filter(place -> !names.containsKey(place.id()))
-                .forEach(place -> plan(place, candidates));
+                .filter(location -> !names.containsKey(location.id()))
+                .forEach(location -> plan(location, candidates));
         List<DirectoryAssignment> assignments = new ArrayList<>();
         names.forEach((id, name) -> {
-            Place place = new Place(
+            ReplicaLocation location = new ReplicaLocation(
                     id,
                     requests.pending(id)
                             .filter(candidates::containsKey)
-                            .or(() -> DirectoryChoice.of(List.copyOf(candidates.values())))
+                            .or(() -> DirectoryPlacementPolicy.of(List.copyOf(candidates.values())))
                             .orElseThrow());
-            plan(place, candidates);
-            lives.accept(name, new LifeEvent.Chosen(place));
-            assignments.add(new DirectoryAssignment(id, place.directory()));
+            plan(location, candidates);
+            lifecycles.accept(name, new ReplicaLifecycleEvent.Chosen(location));
+            assignments.add(new DirectoryAssignment(id, location.directory()));
         });
-        for (List<DirectoryAssignment> part : CommandParts.of(assignments, requests::command)) {
-            Runnable expiry = () ->
-                    part.forEach(each -> lives.accept(names.get(each.partition()), new LifeEvent.ChoiceExpired()));
+        for (List<DirectoryAssignment> part : MetadataCommandSplitter.of(assignments, requests::command)) {
+            Runnable expiry = () -> part.forEach(
+                    each -> lifecycles.accept(names.get(each.partition()), new ReplicaLifecycleEvent.ChoiceExpired()));
             requests.submit(part, seenInTheMetadata -> loop.schedule(RETRY_MS, expiry));
         }
     }
 
-    private static void plan(Place place, Map<DirectoryId, DirectoryChoice.Candidate> candidates) {
-        candidates.computeIfPresent(place.directory(), (same, candidate) -> candidate.withPlanned(1));
+    private static void plan(
+            ReplicaLocation location, Map<DirectoryId, DirectoryPlacementPolicy.Candidate> candidates) {
+        candidates.computeIfPresent(location.directory(), (same, candidate) -> candidate.withPlanned(1));
     }
 
     /** Measures a directory's replicas. Those outside the ISR count as still catching up. */
-    private DirectoryChoice.Candidate measure(DirectoryHosts.Host host) {
+    private DirectoryPlacementPolicy.Candidate measure(LogDirectoryRegistry.Host host) {
         BrokerId self = controller.registration().id();
         Map<Boolean, List<Long>> sizes = host.replicas().replicas().stream()
                 .collect(Collectors.partitioningBy(
@@ -108,12 +109,12 @@ final class DirectoryChooser {
                         Collectors.mapping(runtime -> runtime.log().sizeBytes(), Collectors.toList())));
         List<Long> inSync = sizes.get(true);
         boolean isHealthy = controller.image().broker(self).stream().allMatch(own -> own.isHealthy(host.id()));
-        return new DirectoryChoice.Candidate(
+        return new DirectoryPlacementPolicy.Candidate(
                 host.id(),
                 inSync.stream().mapToLong(Long::longValue).sum(),
                 inSync.size(),
                 sizes.get(false),
                 0,
-                !host.diskBudget().isShort() && isHealthy);
+                !host.diskBudget().isFull() && isHealthy);
     }
 }

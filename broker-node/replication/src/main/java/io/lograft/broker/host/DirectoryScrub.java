@@ -5,8 +5,8 @@ import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubCore;
 import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.host.scrub.ScrubStep;
-import io.lograft.broker.log.LogPatch;
-import io.lograft.broker.log.VerifiedRun;
+import io.lograft.broker.log.SegmentRepairPatch;
+import io.lograft.broker.log.SegmentVerificationResult;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -41,10 +41,10 @@ public final class DirectoryScrub {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrub.class);
     private static final String FILE = "scrub-checkpoint";
     private static final long STORE_MS = 30_000;
-    private static final long ANSWER_MS_MAX = 10_000;
+    private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
-    private final Scrubs.Surroundings broker;
-    private final DirectoryHosts.Host host;
+    private final ScrubService.Context broker;
+    private final LogDirectoryRegistry.Host host;
     private final Executor thread;
     private final ScrubConfig config;
     private final Clock clock;
@@ -66,7 +66,7 @@ public final class DirectoryScrub {
     private long storedMs;
     private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
 
-    DirectoryScrub(Scrubs.Surroundings broker, DirectoryHosts.Host host, Executor thread, ScrubConfig config) {
+    DirectoryScrub(ScrubService.Context broker, LogDirectoryRegistry.Host host, Executor thread, ScrubConfig config) {
         this.broker = broker;
         this.host = host;
         this.thread = thread;
@@ -81,7 +81,7 @@ public final class DirectoryScrub {
             storedMs = clock.nowMs();
             progress = stored;
             core = new ScrubCore(
-                    new ScrubbedReplicas(broker.controller(), host),
+                    new DirectoryScrubView(broker.controller(), host),
                     config.intervalMs(),
                     storedMs + config.startDelayMs(),
                     stored);
@@ -149,23 +149,23 @@ public final class DirectoryScrub {
         switch (step.get()) {
             case ScrubStep.Verify verify -> verify(replica, verify.offset());
             case ScrubStep.Patch patch ->
-                ask(
+                callPeer(
                         replica,
                         patch.peer(),
                         request(replica, patch.offset()).setWithBatches(true),
-                        answer -> patch(replica, patch, WireBytes.take(answer.getBatches())),
+                        response -> patch(replica, patch, WireBytes.take(response.getBatches())),
                         () -> {});
-            case ScrubStep.Survey survey ->
-                ask(
+            case ScrubStep.VerifyPeer verifyPeer ->
+                callPeer(
                         replica,
-                        survey.peer(),
-                        request(replica, survey.offset()),
-                        answer -> {
-                            core.surveyed(survey.peer(), answer.getNextOffset(), answer.getLogEndOffset());
-                            pause(answer.getSizeBytes());
+                        verifyPeer.peer(),
+                        request(replica, verifyPeer.offset()),
+                        response -> {
+                            core.peerVerified(verifyPeer.peer(), response.getNextOffset(), response.getLogEndOffset());
+                            pause(response.getSizeBytes());
                         },
-                        () -> core.surveyFailed(survey.peer()));
-            case ScrubStep.Refill refill -> verify(replica, refill.offset()).ifPresent(replica::giveUp);
+                        () -> core.peerVerificationFailed(verifyPeer.peer()));
+            case ScrubStep.Refill refill -> verify(replica, refill.offset()).ifPresent(replica::reportUnrepairable);
         }
     }
 
@@ -196,7 +196,7 @@ public final class DirectoryScrub {
     /** Verifies batches from this offset. Returns the damage only if it is at exactly that offset. */
     private Optional<IOException> verify(PartitionRuntime replica, long offset) {
         try {
-            VerifiedRun run = replica.log().verify(offset, ReplicaVerifier.STEP_BYTES);
+            SegmentVerificationResult run = replica.log().verify(offset, VerifyReplicaHandler.STEP_BYTES);
             verifiedBytes.addAndGet(run.sizeBytes());
             run.damage()
                     .ifPresentOrElse(
@@ -218,7 +218,7 @@ public final class DirectoryScrub {
     private void found(PartitionRuntime replica, long offset, IOException damage) {
         if (core.damaged(offset, replica.log().readableAfter(offset))) {
             findings.incrementAndGet();
-            LOG.error("{}: the scrub has found damage in {}: {}", replica.name(), this, DiskFault.inWords(damage));
+            LOG.error("{}: the scrub has found damage in {}: {}", replica.name(), this, DiskFault.describe(damage));
         }
     }
 
@@ -229,17 +229,17 @@ public final class DirectoryScrub {
                 .setOffset(offset);
     }
 
-    private void ask(
+    private void callPeer(
             PartitionRuntime replica,
             BrokerId peer,
             VerifyReplicaRequest.Builder request,
-            Consumer<VerifyReplicaResponse> answered,
+            Consumer<VerifyReplicaResponse> onResponse,
             Runnable failed) {
         broker.peers()
-                .ask(peer, ReplicationServiceGrpc.getVerifyReplicaMethod(), request.build(), ANSWER_MS_MAX)
-                .whenComplete((answer, failure) -> onThread(() -> {
+                .call(peer, ReplicationServiceGrpc.getVerifyReplicaMethod(), request.build(), RESPONSE_TIMEOUT_MS)
+                .whenComplete((response, failure) -> onThread(() -> {
                     if (failure == null) {
-                        answered.accept(answer);
+                        onResponse.accept(response);
                         return;
                     }
                     LOG.warn(
@@ -254,17 +254,18 @@ public final class DirectoryScrub {
 
     private void patch(PartitionRuntime replica, ScrubStep.Patch step, ByteBuffer offered) {
         Consumer<IOException> failed = cause -> {
-            LOG.warn("{}: the damage cannot be overwritten: {}", replica.name(), DiskFault.inWords(cause));
+            LOG.warn("{}: the damage cannot be overwritten: {}", replica.name(), DiskFault.describe(cause));
             pause(offered.remaining());
         };
         try {
-            LogPatch patch = replica.log().planPatch(step.offset(), offered).orElse(null);
+            SegmentRepairPatch patch =
+                    replica.log().planPatch(step.offset(), offered).orElse(null);
             if (patch == null) {
                 LOG.info("{}: the batches of broker {} do not fit the damaged place", replica.name(), step.peer());
                 pause(offered.remaining());
                 return;
             }
-            FileWork.then(
+            FileIoTask.then(
                     replica.storage().withLogOnDisk((log, highWatermark) -> log.patch(patch)),
                     this::onThread,
                     isWritten -> {
@@ -279,7 +280,7 @@ public final class DirectoryScrub {
         }
     }
 
-    private void force(PartitionRuntime replica, LogPatch patch, BrokerId peer) {
+    private void force(PartitionRuntime replica, SegmentRepairPatch patch, BrokerId peer) {
         try {
             patch.force();
             patches.incrementAndGet();
@@ -299,7 +300,7 @@ public final class DirectoryScrub {
                     .flatMap(ScrubProgress::parse)
                     .orElse(ScrubProgress.NONE);
         } catch (IOException failed) {
-            LOG.warn("the scrub of {} starts over: {}", this, DiskFault.inWords(failed));
+            LOG.warn("the scrub of {} starts over: {}", this, DiskFault.describe(failed));
             return ScrubProgress.NONE;
         }
     }
@@ -316,7 +317,7 @@ public final class DirectoryScrub {
             storing = host.replicas()
                     .write(() ->
                             CheckpointFile.replace(host.storage().directory().store(), FILE, now.lines()));
-            FileWork.then(
+            FileIoTask.then(
                     storing, this::onThread, nothing -> {}, failed -> writeFailed("the scrub's progress", failed));
         }
     }
@@ -325,7 +326,7 @@ public final class DirectoryScrub {
         if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
             broker.hosts().fail(host.id(), what, failed);
         } else {
-            LOG.warn("{} cannot be stored in {}: {}", what, this, DiskFault.inWords(failed));
+            LOG.warn("{} cannot be stored in {}: {}", what, this, DiskFault.describe(failed));
         }
     }
 

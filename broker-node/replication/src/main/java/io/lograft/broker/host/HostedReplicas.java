@@ -1,25 +1,25 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.ControllerLink;
-import io.lograft.broker.cluster.LostReplicas;
-import io.lograft.broker.cluster.ReplicaKeeper;
+import io.lograft.broker.cluster.LostReplicaFinder;
+import io.lograft.broker.cluster.ReplicaAssignmentListener;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.host.life.LifeEffect;
-import io.lograft.broker.host.life.LifeEvent;
-import io.lograft.broker.host.life.LifeEvent.Obstacle;
-import io.lograft.broker.host.life.Place;
-import io.lograft.broker.host.life.Renames;
-import io.lograft.broker.host.life.ReplicaLife;
-import io.lograft.broker.host.life.ReplicaLife.State;
+import io.lograft.broker.host.life.ReplicaLifecycle;
+import io.lograft.broker.host.life.ReplicaLifecycle.State;
+import io.lograft.broker.host.life.ReplicaLifecycleEffect;
+import io.lograft.broker.host.life.ReplicaLifecycleEvent;
+import io.lograft.broker.host.life.ReplicaLifecycleEvent.BlockedReason;
+import io.lograft.broker.host.life.ReplicaLocation;
+import io.lograft.broker.host.life.ReplicaRenamePlanner;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -41,30 +41,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the lifecycles of all replicas on this broker. It keeps one {@link ReplicaLife} for each partition name,
+ * Runs the lifecycles of all replicas on this broker. It keeps one {@link ReplicaLifecycle} for each partition name,
  * executes the effects in the log directories, and feeds the outcomes back as events. Owned by: metadata loop, except
  * for methods marked "any thread".
  */
-public final class HostedReplicas implements ReplicaKeeper {
+public final class HostedReplicas implements ReplicaAssignmentListener {
     private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);
     private static final long RETRY_MS = 5_000;
 
-    private record Hosted(ReplicaLife life, Driver<LifeEvent, LifeEffect> driver) {}
+    private record Hosted(
+            ReplicaLifecycle life, StateMachineDriver<ReplicaLifecycleEvent, ReplicaLifecycleEffect> driver) {}
 
     private final ControllerLink controller;
     private final EventLoop loop;
-    private final DirectoryHosts hosts;
-    private final Function<TopicPartition, Interceptor<LifeEvent, LifeEffect>> interceptors;
-    private final DirectoryRequests requests;
+    private final LogDirectoryRegistry hosts;
+    private final Function<TopicPartition, StateMachineInterceptor<ReplicaLifecycleEvent, ReplicaLifecycleEffect>>
+            interceptors;
+    private final DirectoryAssignmentSender requests;
     private final DirectoryChooser chooser;
-    private final Map<TopicPartition, Hosted> lives = new LinkedHashMap<>();
-    /** Publishes {@link ReplicaLife#isTroubled} to other threads. */
-    private final Set<TopicPartition> troubled = ConcurrentHashMap.newKeySet();
+    private final Map<TopicPartition, Hosted> lifecycles = new LinkedHashMap<>();
+    /** Publishes {@link ReplicaLifecycle#hasUnusableFiles} to other threads. */
+    private final Set<TopicPartition> withUnusableFiles = ConcurrentHashMap.newKeySet();
 
-    private final CompletableFuture<Map<DirectoryId, FoundLogs>> recovered = new CompletableFuture<>();
-    private final Renames renames = new Renames(this::life);
+    private final CompletableFuture<Map<DirectoryId, RecoveredLogs>> recovered = new CompletableFuture<>();
+    private final ReplicaRenamePlanner renames = new ReplicaRenamePlanner(this::lifecycle);
 
-    private final Queue<Renames.Step> dueSteps = new ArrayDeque<>();
+    private final Queue<ReplicaRenamePlanner.Step> dueSteps = new ArrayDeque<>();
     private boolean isTakingSteps;
     private volatile Repairs repairs = (directory, id, offset) -> false;
 
@@ -74,19 +76,20 @@ public final class HostedReplicas implements ReplicaKeeper {
     public HostedReplicas(
             ControllerLink controller,
             EventLoop loop,
-            DirectoryHosts hosts,
-            Function<TopicPartition, Interceptor<LifeEvent, LifeEffect>> interceptors) {
+            LogDirectoryRegistry hosts,
+            Function<TopicPartition, StateMachineInterceptor<ReplicaLifecycleEvent, ReplicaLifecycleEffect>>
+                    interceptors) {
         this.controller = controller;
         this.loop = loop;
         this.hosts = hosts;
         this.interceptors = interceptors;
-        this.requests = new DirectoryRequests(controller, loop);
+        this.requests = new DirectoryAssignmentSender(controller, loop);
         this.chooser = new DirectoryChooser(
                 controller,
                 requests,
                 loop,
                 hosts,
-                () -> placesIn(State.CHOOSING, State.OPENING, State.WAITING_FOR_ROOM),
+                () -> locationsIn(State.CHOOSING, State.OPENING, State.WAITING_FOR_ROOM),
                 this::on);
     }
 
@@ -96,17 +99,18 @@ public final class HostedReplicas implements ReplicaKeeper {
      * Opens the logs of all directories at the same time; a directory whose logs cannot be opened fails. Any thread.
      */
     public void recover(LogConfig config) {
-        Map<DirectoryId, FoundLogs> found = new LinkedHashMap<>();
+        Map<DirectoryId, RecoveredLogs> found = new LinkedHashMap<>();
         CompletableFuture<Void> all = hosts.forEachUsable(host -> {
             CompletableFuture<Void> done = new CompletableFuture<>();
-            FileWork.then(
+            FileIoTask.then(
                     host.replicas().recover(config),
                     loop,
                     logs -> {
                         found.put(host.id(), logs);
                         logs.files()
-                                .forEach((name, files) ->
-                                        on(name, new LifeEvent.Found(host.id(), files.id(), files.condition())));
+                                .forEach((name, files) -> on(
+                                        name,
+                                        new ReplicaLifecycleEvent.Found(host.id(), files.id(), files.condition())));
                         done.complete(null);
                     },
                     failed -> {
@@ -119,14 +123,14 @@ public final class HostedReplicas implements ReplicaKeeper {
     }
 
     /** The outcome of {@link #recover}. Any thread. */
-    public CompletableFuture<Map<DirectoryId, FoundLogs>> recovered() {
+    public CompletableFuture<Map<DirectoryId, RecoveredLogs>> recovered() {
         return recovered;
     }
 
     @Override
     public void removeUnknown(Map<PartitionId, DirectoryId> known) {
-        for (TopicPartition name : List.copyOf(lives.keySet())) {
-            on(name, new LifeEvent.Admitted(known));
+        for (TopicPartition name : List.copyOf(lifecycles.keySet())) {
+            on(name, new ReplicaLifecycleEvent.Admitted(known));
             renames.admitted(name);
         }
         hosts.usable()
@@ -137,15 +141,15 @@ public final class HostedReplicas implements ReplicaKeeper {
     @Override
     public void configure(ReplicaSpec spec, DirectoryId directory) {
         if (!isStopping) {
-            renames.wanted(new LifeEvent.Wanted(spec, directory));
-            take(List.of());
+            renames.wanted(new ReplicaLifecycleEvent.Wanted(spec, directory));
+            runSteps(List.of());
         }
     }
 
     @Override
     public void remove(PartitionId partition, TopicPartition name) {
         if (!isStopping) {
-            on(renames.removed(partition).orElse(name), new LifeEvent.Unwanted(partition));
+            on(renames.removed(partition).orElse(name), new ReplicaLifecycleEvent.Unwanted(partition));
             dropDamaged(partition);
         }
     }
@@ -166,8 +170,8 @@ public final class HostedReplicas implements ReplicaKeeper {
     }
 
     /** Returns the handler for storage failures of the replicas in a directory. Any thread. */
-    public Ports.StorageFailures failuresOf(DirectoryId directory) {
-        return new Ports.StorageFailures() {
+    public ReplicaDependencies.StorageFailures failuresOf(DirectoryId directory) {
+        return new ReplicaDependencies.StorageFailures() {
             @Override
             public void failed(String what, IOException cause) {
                 hosts.fail(directory, what, cause);
@@ -194,87 +198,89 @@ public final class HostedReplicas implements ReplicaKeeper {
         };
     }
 
-    private LifeEvent damageOf(PartitionId id, IOException cause) {
-        boolean canBeSpared = LostReplicas.canBeSpared(
+    private ReplicaLifecycleEvent damageOf(PartitionId id, IOException cause) {
+        boolean hasLiveCompleteCopy = LostReplicaFinder.hasLiveCompleteCopy(
                 controller.image(), controller.registration().id(), id);
-        return new LifeEvent.Damaged(id, DiskFault.inWords(cause), cause instanceof CorruptLogException, canBeSpared);
+        return new ReplicaLifecycleEvent.Damaged(
+                id, DiskFault.describe(cause), cause instanceof CorruptLogException, hasLiveCompleteCopy);
     }
 
-    void on(TopicPartition name, LifeEvent event) {
-        take(List.of(new Renames.Step(name, event)));
+    void on(TopicPartition name, ReplicaLifecycleEvent event) {
+        runSteps(List.of(new ReplicaRenamePlanner.Step(name, event)));
     }
 
     /**
      * Runs these steps and all that follow from them. Steps are queued, because an effect may complete at once, while
      * its lifecycle is still handling an event.
      */
-    private void take(List<Renames.Step> steps) {
+    private void runSteps(List<ReplicaRenamePlanner.Step> steps) {
         dueSteps.addAll(steps);
         if (isTakingSteps) {
             return;
         }
         isTakingSteps = true;
         try {
-            for (Optional<Renames.Step> step = nextStep(); step.isPresent(); step = nextStep()) {
-                tell(step.get().name(), step.get().event());
+            for (Optional<ReplicaRenamePlanner.Step> step = nextStep(); step.isPresent(); step = nextStep()) {
+                deliver(step.get().name(), step.get().event());
             }
         } finally {
             isTakingSteps = false;
         }
     }
 
-    private Optional<Renames.Step> nextStep() {
+    private Optional<ReplicaRenamePlanner.Step> nextStep() {
         return Optional.ofNullable(dueSteps.poll()).or(() -> isStopping ? Optional.empty() : renames.next());
     }
 
-    private void tell(TopicPartition name, LifeEvent event) {
+    private void deliver(TopicPartition name, ReplicaLifecycleEvent event) {
         // One change of the metadata may concern thousands of replicas.
         loop.checkIn();
-        Hosted hosted = lives.computeIfAbsent(name, this::newLife);
+        Hosted hosted = lifecycles.computeIfAbsent(name, this::newLifecycle);
         hosted.driver().on(event);
-        if (hosted.life().isTroubled()) {
-            troubled.add(name);
+        if (hosted.life().hasUnusableFiles()) {
+            withUnusableFiles.add(name);
         } else {
-            troubled.remove(name);
+            withUnusableFiles.remove(name);
         }
         hosted.life()
                 .spec()
                 .filter(spec -> spec.configuration().lastUncleanEpoch() >= 0)
                 .ifPresent(spec -> hosts.usable()
-                        .forEach(host -> host.replicas().setAsideLogs().keepIfGivenUp(spec)));
+                        .forEach(host -> host.replicas().setAsideLogs().keepAfterUncleanElection(spec)));
         if (hosted.life().isInSync()) {
-            dropDamaged(hosted.life().place().orElseThrow().id());
+            dropDamaged(hosted.life().location().orElseThrow().id());
         }
         if (hosted.life().isOver()) {
-            lives.remove(name);
+            lifecycles.remove(name);
         }
         renames.changed(name);
     }
 
-    private Hosted newLife(TopicPartition name) {
-        ReplicaLife life = new ReplicaLife(name);
+    private Hosted newLifecycle(TopicPartition name) {
+        ReplicaLifecycle life = new ReplicaLifecycle(name);
         return new Hosted(
                 life,
-                new Driver<>(
+                new StateMachineDriver<>(
                         (event, nowMs, effects) -> life.on(event, effects),
-                        Driver.Shell.of(effect -> execute(name, effect)),
+                        StateMachineDriver.Shell.of(effect -> execute(name, effect)),
                         loop.clock()::nowMs,
                         interceptors.apply(name)));
     }
 
     // ---- effects
 
-    private void execute(TopicPartition name, LifeEffect effect) {
+    private void execute(TopicPartition name, ReplicaLifecycleEffect effect) {
         switch (effect) {
-            case LifeEffect.InDirectory work ->
-                hosts.find(work.place().directory())
+            case ReplicaLifecycleEffect.InDirectory work ->
+                hosts.find(work.location().directory())
                         .ifPresentOrElse(
                                 host -> executeIn(host.replicas(), name, work),
-                                () -> answerForAbsentDirectory(name, work));
-            case LifeEffect.Choose choose -> chooser.choose(name, choose.id());
-            case LifeEffect.RetryLater retry -> loop.schedule(RETRY_MS, () -> on(name, new LifeEvent.RetryDue()));
-            case LifeEffect.RegisterAgain again -> controller.registerAgain(name + " is damaged here");
-            case LifeEffect.Report report -> {
+                                () -> completeForAbsentDirectory(name, work));
+            case ReplicaLifecycleEffect.Choose choose -> chooser.choose(name, choose.id());
+            case ReplicaLifecycleEffect.RetryLater retry ->
+                loop.schedule(RETRY_MS, () -> on(name, new ReplicaLifecycleEvent.RetryDue()));
+            case ReplicaLifecycleEffect.RegisterAgain again -> controller.registerAgain(name + " is damaged here");
+            case ReplicaLifecycleEffect.Report report -> {
                 switch (report.level()) {
                     case ERROR -> LOG.error("{}: {}", name, report.text());
                     case WARNING -> LOG.warn("{}: {}", name, report.text());
@@ -284,75 +290,83 @@ public final class HostedReplicas implements ReplicaKeeper {
         }
     }
 
-    private void executeIn(ReplicaHost host, TopicPartition name, LifeEffect.InDirectory effect) {
-        Place place = effect.place();
+    private void executeIn(DirectoryReplicaHost host, TopicPartition name, ReplicaLifecycleEffect.InDirectory effect) {
+        ReplicaLocation location = effect.location();
         switch (effect) {
-            case LifeEffect.Open open ->
-                FileWork.then(
+            case ReplicaLifecycleEffect.Open open ->
+                FileIoTask.then(
                         host.open(open.spec()),
                         loop,
-                        runtime -> on(name, new LifeEvent.Opened()),
-                        failed -> openFailed(name, place, failed));
-            case LifeEffect.Configure configure ->
-                host.replica(place.id()).ifPresent(runtime -> runtime.configure(configure.spec()));
-            case LifeEffect.Halt halt ->
-                FileWork.then(
-                        host.replica(place.id())
+                        runtime -> on(name, new ReplicaLifecycleEvent.Opened()),
+                        failed -> openFailed(name, location, failed));
+            case ReplicaLifecycleEffect.Configure configure ->
+                host.replica(location.id()).ifPresent(runtime -> runtime.configure(configure.spec()));
+            case ReplicaLifecycleEffect.Halt halt ->
+                FileIoTask.then(
+                        host.replica(location.id())
                                 .map(runtime -> runtime.halt(halt.reason()))
                                 .orElseGet(() -> CompletableFuture.completedFuture(null)),
                         loop,
                         () -> on(
                                 name,
-                                new LifeEvent.Halted(controller.registration().epoch())));
-            case LifeEffect.Stop stop ->
-                FileWork.then(host.stop(place.id()), loop, () -> on(name, new LifeEvent.Stopped()));
-            case LifeEffect.Rename rename ->
-                FileWork.then(
-                        host.rename(place.id(), name, rename.to()),
+                                new ReplicaLifecycleEvent.Halted(
+                                        controller.registration().epoch())));
+            case ReplicaLifecycleEffect.Stop stop ->
+                FileIoTask.then(host.stop(location.id()), loop, () -> on(name, new ReplicaLifecycleEvent.Stopped()));
+            case ReplicaLifecycleEffect.Rename rename ->
+                FileIoTask.then(
+                        host.rename(location.id(), name, rename.to()),
                         loop,
-                        nothing -> take(renames.renamed(name, rename)),
+                        nothing -> runSteps(renames.renamed(name, rename)),
                         failed -> renameFailed(name, rename, failed));
-            case LifeEffect.Delete delete ->
-                awaitFreeName(host.delete(name, place.id().topic()), name, place);
-            case LifeEffect.SetAside aside -> awaitFreeName(host.setAside(name, place.id()), name, place);
-            case LifeEffect.DropCopy drop -> host.dropCopy(place.id(), name);
-            case LifeEffect.AwaitRoom await ->
-                host.whenRoom(() -> loop.execute(() -> on(name, new LifeEvent.RoomFound())));
+            case ReplicaLifecycleEffect.Delete delete ->
+                awaitFreeName(host.delete(name, location.id().topic()), name, location);
+            case ReplicaLifecycleEffect.SetAside aside ->
+                awaitFreeName(host.setAside(name, location.id()), name, location);
+            case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopy(location.id(), name);
+            case ReplicaLifecycleEffect.AwaitRoom await ->
+                host.whenRoom(() -> loop.execute(() -> on(name, new ReplicaLifecycleEvent.RoomFound())));
         }
     }
 
-    private void awaitFreeName(CompletableFuture<Void> removal, TopicPartition name, Place place) {
-        FileWork.then(
+    private void awaitFreeName(CompletableFuture<Void> removal, TopicPartition name, ReplicaLocation location) {
+        FileIoTask.then(
                 removal,
                 loop,
-                nothing -> on(name, new LifeEvent.Deleted(place.directory())),
-                failed -> deleteFailed(name, place, failed));
+                nothing -> on(name, new ReplicaLifecycleEvent.Deleted(location.directory())),
+                failed -> deleteFailed(name, location, failed));
     }
 
-    private void answerForAbsentDirectory(TopicPartition name, LifeEffect.InDirectory effect) {
+    private void completeForAbsentDirectory(TopicPartition name, ReplicaLifecycleEffect.InDirectory effect) {
         switch (effect) {
-            case LifeEffect.Open open -> on(name, new LifeEvent.OpenFailed(Obstacle.FAILED_DIRECTORY, ""));
-            case LifeEffect.Stop stop -> on(name, new LifeEvent.Stopped());
-            case LifeEffect.Rename rename -> take(renames.renamed(name, rename));
-            case LifeEffect.Delete _, LifeEffect.SetAside _ ->
-                on(name, new LifeEvent.Deleted(effect.place().directory()));
-            case LifeEffect.Configure _, LifeEffect.Halt _, LifeEffect.DropCopy _, LifeEffect.AwaitRoom _ ->
+            case ReplicaLifecycleEffect.Open open ->
+                on(name, new ReplicaLifecycleEvent.OpenFailed(BlockedReason.FAILED_DIRECTORY, ""));
+            case ReplicaLifecycleEffect.Stop stop -> on(name, new ReplicaLifecycleEvent.Stopped());
+            case ReplicaLifecycleEffect.Rename rename -> runSteps(renames.renamed(name, rename));
+            case ReplicaLifecycleEffect.Delete _, ReplicaLifecycleEffect.SetAside _ ->
+                on(name, new ReplicaLifecycleEvent.Deleted(effect.location().directory()));
+            case ReplicaLifecycleEffect.Configure _,
+                    ReplicaLifecycleEffect.Halt _,
+                    ReplicaLifecycleEffect.DropCopy _,
+                    ReplicaLifecycleEffect.AwaitRoom _ ->
                 throw new IllegalStateException(name + " was never opened: " + effect);
         }
     }
 
-    private void openFailed(TopicPartition name, Place place, IOException failed) {
-        Obstacle obstacle = switch (failed) {
-            case DiskFullException full -> Obstacle.NO_ROOM;
-            case ReplicaHost.OtherTopicException other -> Obstacle.FILES_OF_ANOTHER_TOPIC;
+    private void openFailed(TopicPartition name, ReplicaLocation location, IOException failed) {
+        BlockedReason blockedReason = switch (failed) {
+            case DiskFullException full -> BlockedReason.NO_ROOM;
+            case DirectoryReplicaHost.OtherTopicException other -> BlockedReason.FILES_OF_ANOTHER_TOPIC;
             default ->
-                Ports.StorageFailures.isOfOneReplica(failed) ? Obstacle.UNUSABLE_FILES : Obstacle.FAILED_DIRECTORY;
+                ReplicaDependencies.StorageFailures.isOfOneReplica(failed)
+                        ? BlockedReason.UNUSABLE_FILES
+                        : BlockedReason.FAILED_DIRECTORY;
         };
-        on(name, new LifeEvent.OpenFailed(obstacle, DiskFault.inWords(failed)));
-        if (obstacle == Obstacle.UNUSABLE_FILES) {
-            on(name, damageOf(place.id(), failed));
-        } else if (obstacle == Obstacle.FAILED_DIRECTORY) {
-            hosts.fail(place.directory(), name.toString(), failed);
+        on(name, new ReplicaLifecycleEvent.OpenFailed(blockedReason, DiskFault.describe(failed)));
+        if (blockedReason == BlockedReason.UNUSABLE_FILES) {
+            on(name, damageOf(location.id(), failed));
+        } else if (blockedReason == BlockedReason.FAILED_DIRECTORY) {
+            hosts.fail(location.directory(), name.toString(), failed);
         }
     }
 
@@ -360,57 +374,58 @@ public final class HostedReplicas implements ReplicaKeeper {
      * Handles a failed rename. Files in a failed directory keep their name until the next startup, and their replica is
      * offline under the new name.
      */
-    private void renameFailed(TopicPartition name, LifeEffect.Rename rename, IOException failed) {
-        boolean isOfDirectory = !(failed instanceof DiskFullException || Ports.StorageFailures.isOfOneReplica(failed));
-        if (isOfDirectory && failDirectory(name, rename.place(), failed)) {
-            take(renames.renamed(name, rename));
+    private void renameFailed(TopicPartition name, ReplicaLifecycleEffect.Rename rename, IOException failed) {
+        boolean isOfDirectory =
+                !(failed instanceof DiskFullException || ReplicaDependencies.StorageFailures.isOfOneReplica(failed));
+        if (isOfDirectory && failDirectory(name, rename.location(), failed)) {
+            runSteps(renames.renamed(name, rename));
             return;
         }
         renames.release(rename.to());
         if (isOfDirectory) {
-            on(name, new LifeEvent.OpenFailed(Obstacle.UNUSABLE_FILES, DiskFault.inWords(failed)));
+            on(name, new ReplicaLifecycleEvent.OpenFailed(BlockedReason.UNUSABLE_FILES, DiskFault.describe(failed)));
         } else {
-            openFailed(name, rename.place(), failed);
+            openFailed(name, rename.location(), failed);
         }
     }
 
     /** Fails a directory, and returns true if it is offline afterwards. */
-    private boolean failDirectory(TopicPartition name, Place place, IOException failed) {
-        hosts.fail(place.directory(), name.toString(), failed);
-        return hosts.usable().stream().noneMatch(host -> host.id().equals(place.directory()));
+    private boolean failDirectory(TopicPartition name, ReplicaLocation location, IOException failed) {
+        hosts.fail(location.directory(), name.toString(), failed);
+        return hosts.usable().stream().noneMatch(host -> host.id().equals(location.directory()));
     }
 
     /** Handles a failed deletion. It is not retried in a failed directory, where the next startup finds the files. */
-    private void deleteFailed(TopicPartition name, Place place, IOException failed) {
+    private void deleteFailed(TopicPartition name, ReplicaLocation location, IOException failed) {
         if (DiskFault.of(failed) == DiskFault.FILE) {
-            on(name, new LifeEvent.DeleteFailed(place.directory(), DiskFault.inWords(failed)));
+            on(name, new ReplicaLifecycleEvent.DeleteFailed(location.directory(), DiskFault.describe(failed)));
             return;
         }
-        if (failDirectory(name, place, failed)) {
+        if (failDirectory(name, location, failed)) {
             // As with a directory that could not be opened, its files must not block the replica from starting
             // elsewhere.
-            on(name, new LifeEvent.Deleted(place.directory()));
+            on(name, new ReplicaLifecycleEvent.Deleted(location.directory()));
         }
     }
 
     // ---- all lifecycles
 
     /** The replicas that are in one of these states. */
-    public List<Place> placesIn(State first, State... more) {
+    public List<ReplicaLocation> locationsIn(State first, State... more) {
         Set<State> states = EnumSet.of(first, more);
-        return lives.values().stream()
+        return lifecycles.values().stream()
                 .map(Hosted::life)
                 .filter(life -> states.contains(life.state()))
-                .flatMap(life -> life.place().stream())
+                .flatMap(life -> life.location().stream())
                 .toList();
     }
 
-    DirectoryRequests requests() {
+    DirectoryAssignmentSender requests() {
         return requests;
     }
 
-    Optional<ReplicaLife> life(TopicPartition name) {
-        return Optional.ofNullable(lives.get(name)).map(Hosted::life);
+    Optional<ReplicaLifecycle> lifecycle(TopicPartition name) {
+        return Optional.ofNullable(lifecycles.get(name)).map(Hosted::life);
     }
 
     /**
@@ -428,7 +443,7 @@ public final class HostedReplicas implements ReplicaKeeper {
                                 hosts.full().stream().map(host -> host.storage().toString())),
                         listed(
                                 "offline replicas (see the broker's log): ",
-                                Stream.concat(failed, troubled.stream().map(TopicPartition::toString))
+                                Stream.concat(failed, withUnusableFiles.stream().map(TopicPartition::toString))
                                         .sorted()))
                 .flatMap(Optional::stream)
                 .collect(Collectors.joining("; "));
@@ -449,9 +464,9 @@ public final class HostedReplicas implements ReplicaKeeper {
                 host -> host.replicas().closeLogs().thenComposeAsync(closed -> markIfSound(host), loop)));
     }
 
-    private CompletableFuture<Void> markIfSound(DirectoryHosts.Host host) {
+    private CompletableFuture<Void> markIfSound(LogDirectoryRegistry.Host host) {
         boolean isSound = hosts.usable().contains(host)
-                && lives.values().stream().allMatch(hosted -> hosted.life().allowsCleanStopOf(host.id()));
+                && lifecycles.values().stream().allMatch(hosted -> hosted.life().allowsCleanStopOf(host.id()));
         return isSound ? host.replicas().markClean() : CompletableFuture.completedFuture(null);
     }
 }

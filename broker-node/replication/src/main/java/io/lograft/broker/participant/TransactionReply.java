@@ -13,7 +13,7 @@ public sealed interface TransactionReply {
     /** The participants belong to the open transaction, which has this number. */
     record Admitted(int number) implements TransactionReply {}
 
-    record Described(TransactionOverview transaction) implements TransactionReply {}
+    record Described(TransactionalIdOverview transaction) implements TransactionReply {}
 
     /** The participant is in the transaction, and the coordinator will send its marker. */
     record Held(String transactionalId) implements TransactionReply {}

@@ -46,7 +46,8 @@ public sealed interface TransactionRequest {
      *
      * @param connection rises with each connection that this broker accepts
      */
-    record Add(String transactionalId, ProducerEpoch producer, List<Participant> participants, long connection)
+    record Add(
+            String transactionalId, ProducerEpoch producer, List<TransactionParticipant> participants, long connection)
             implements ById {
         public Add {
             participants = List.copyOf(participants);
@@ -61,8 +62,8 @@ public sealed interface TransactionRequest {
     record Admit(
             String transactionalId,
             ProducerEpoch producer,
-            TransactionFlow flow,
-            Participant participant,
+            TransactionProtocolVersion flow,
+            TransactionParticipant participant,
             int lastMarkerNumber)
             implements ById {}
 
@@ -76,7 +77,7 @@ public sealed interface TransactionRequest {
             String transactionalId,
             ProducerEpoch producer,
             Outcome outcome,
-            TransactionFlow flow,
+            TransactionProtocolVersion flow,
             long connection,
             OptionalLong freshProducerId)
             implements ById {}
@@ -97,6 +98,7 @@ public sealed interface TransactionRequest {
      * @param lastMarkerNumber as in {@link Admit}
      * @param isAbortWanted an operator wants it aborted. Then {@code Held} comes once the participant has its marker
      */
-    record Resolve(ProducerEpoch producer, Participant participant, int lastMarkerNumber, boolean isAbortWanted)
+    record Resolve(
+            ProducerEpoch producer, TransactionParticipant participant, int lastMarkerNumber, boolean isAbortWanted)
             implements TransactionRequest {}
 }

@@ -4,7 +4,7 @@ package io.lograft.broker.participant;
 public sealed interface TransactionalWrite {
 
     /** A producer's records, with the transactional id and protocol of their request. */
-    record Records(String transactionalId, TransactionFlow flow) implements TransactionalWrite {}
+    record Records(String transactionalId, TransactionProtocolVersion flow) implements TransactionalWrite {}
 
     /** A marker that the coordinator sent. */
     record Marker(TransactionDecision decision) implements TransactionalWrite {}

@@ -32,14 +32,14 @@ final class FollowerProgress {
     }
 
     /** An accepted Follow request. Later messages carry its stream id and number, so stale ones can be ignored. */
-    private record Session(long streamId, StreamKind kind, long number) {
-        static final Session NONE = new Session(UNKNOWN, StreamKind.CATCH_UP, UNKNOWN);
+    private record Session(long streamId, ReplicationStreamKind kind, long number) {
+        static final Session NONE = new Session(UNKNOWN, ReplicationStreamKind.CATCH_UP, UNKNOWN);
     }
 
     /** The state of the follower's log, as it has acknowledged it. */
     private record Acknowledged(
-            long logEndOffset, long flushedOffset, boolean osMode, long recordedLogStart, ReaderState readers) {
-        static final Acknowledged NONE = new Acknowledged(UNKNOWN, UNKNOWN, false, UNKNOWN, ReaderState.REFUSED);
+            long logEndOffset, long flushedOffset, boolean osMode, long recordedLogStart, FollowerReadState readers) {
+        static final Acknowledged NONE = new Acknowledged(UNKNOWN, UNKNOWN, false, UNKNOWN, FollowerReadState.REFUSED);
     }
 
     /**
@@ -94,7 +94,7 @@ final class FollowerProgress {
     void acknowledged(ReplicaEvent.FollowerAcked ack) {
         Check.transition(isFollowing(), state, State.REPLICATING, "a follower");
         Check.that(isPlausible(ack), "the leader counts an impossible acknowledgement");
-        if (hasConsumers() && ack.readers() == ReaderState.REFUSED) {
+        if (hasConsumers() && ack.readers() == FollowerReadState.REFUSED) {
             // Its read lease may have expired, and on an idle partition no other message would renew it.
             sendState.resendHighWatermark();
         }
@@ -155,7 +155,7 @@ final class FollowerProgress {
 
     /** Returns whether the follower replicates on the stream for in-sync replicas, as it must to join the ISR. */
     boolean isFollowingInSync() {
-        return state == State.REPLICATING && session.kind() == StreamKind.IN_SYNC;
+        return state == State.REPLICATING && session.kind() == ReplicationStreamKind.IN_SYNC;
     }
 
     // ---- acknowledged offsets
@@ -180,11 +180,11 @@ final class FollowerProgress {
     }
 
     boolean servesReaders() {
-        return state == State.REPLICATING && acknowledged.readers() != ReaderState.REFUSED;
+        return state == State.REPLICATING && acknowledged.readers() != FollowerReadState.REFUSED;
     }
 
     private boolean hasConsumers() {
-        return acknowledged.readers() == ReaderState.PRESENT;
+        return acknowledged.readers() == FollowerReadState.PRESENT;
     }
 
     // ---- lag

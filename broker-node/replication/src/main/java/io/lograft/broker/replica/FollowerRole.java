@@ -36,18 +36,18 @@ final class FollowerRole {
     private final ReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
-    private final ReadLease lease;
-    private final Map<StreamKind, Long> streams = new EnumMap<>(StreamKind.class);
+    private final FollowerReadLease lease;
+    private final Map<ReplicationStreamKind, Long> streams = new EnumMap<>(ReplicationStreamKind.class);
 
     private PartitionConfiguration configuration;
     private BrokerId leader;
     private boolean isInSync;
     private State state = State.WAITING;
-    private StreamKind kind = StreamKind.CATCH_UP;
+    private ReplicationStreamKind kind = ReplicationStreamKind.CATCH_UP;
     private long number;
-    private boolean near;
-    private long heardHighWatermark;
-    private long heardLogStart;
+    private boolean isNearlyCaughtUp;
+    private long leaderHighWatermark;
+    private long leaderLogStart;
     /** The high watermark before a start-over that may still fail on a full disk; -1 if there is none. */
     private long replacedHighWatermark = -1;
     /**
@@ -64,7 +64,7 @@ final class FollowerRole {
     private boolean followsAsEmpty;
 
     private long deadlineMs = Long.MAX_VALUE;
-    private long pauseMs;
+    private long backoffMs;
     /** The log end at which an append failed. The backoff grows until the log passes it. */
     private long failedAtOffset = Long.MIN_VALUE;
 
@@ -73,14 +73,14 @@ final class FollowerRole {
     private long ackedFlushedOffset;
     private boolean ackedOsMode;
     private long ackedLogStart;
-    private ReaderState ackedReaders = ReaderState.REFUSED;
+    private FollowerReadState ackedReaders = FollowerReadState.REFUSED;
 
     FollowerRole(
             PartitionConfiguration configuration,
             ReplicaLog log,
             ReplicaSettings settings,
             HighWatermark highWatermark,
-            ReadLease lease,
+            FollowerReadLease lease,
             long lastNumber) {
         this.log = log;
         this.settings = settings;
@@ -90,7 +90,7 @@ final class FollowerRole {
         this.configuration = configuration;
         this.leader = configuration.leader().orElseThrow();
         this.isInSync = isInSync(configuration);
-        this.pauseMs = settings.followRetryMs();
+        this.backoffMs = settings.followRetryMs();
     }
 
     long lastNumber() {
@@ -111,10 +111,10 @@ final class FollowerRole {
         if (followsOn) {
             return;
         }
-        settleHighWatermark(effects);
-        heardHighWatermark = 0;
-        near = false;
-        pauseMs = settings.followRetryMs();
+        updateHighWatermark(effects);
+        leaderHighWatermark = 0;
+        isNearlyCaughtUp = false;
+        backoffMs = settings.followRetryMs();
         BrokerId newLeader = newer.leader().orElseThrow();
         if (newLeader.equals(leader)) {
             await();
@@ -133,7 +133,7 @@ final class FollowerRole {
 
     /** The replica no longer follows a leader. */
     void stop(List<ReplicaEffect> effects) {
-        settleHighWatermark(effects);
+        updateHighWatermark(effects);
         unfollow(effects);
         await();
         effects.add(new ReplicaEffect.DisconnectFrom(leader));
@@ -165,11 +165,11 @@ final class FollowerRole {
         }
     }
 
-    private boolean isOn(StreamKind which) {
+    private boolean isOn(ReplicationStreamKind which) {
         return (state == State.ASKED || state == State.ACTIVE) && kind == which;
     }
 
-    private long stream(StreamKind which) {
+    private long stream(ReplicationStreamKind which) {
         return streams.getOrDefault(which, NO_STREAM);
     }
 
@@ -181,7 +181,7 @@ final class FollowerRole {
     // ---- following
 
     private void follow(long nowMs, List<ReplicaEffect> effects) {
-        kind = near || isInSync ? StreamKind.IN_SYNC : StreamKind.CATCH_UP;
+        kind = isNearlyCaughtUp || isInSync ? ReplicationStreamKind.IN_SYNC : ReplicationStreamKind.CATCH_UP;
         long stream = stream(kind);
         if (stream == NO_STREAM) {
             await();
@@ -191,7 +191,8 @@ final class FollowerRole {
         state = State.ASKED;
         deadlineMs = nowMs + settings.lagTimeMaxMs();
         // This loses no record: it applies only to an empty log that is neither in sync nor eligible.
-        followsAsEmpty = log.hasLostProducers() && isOutsideBothSets() && log.logStartOffset() == log.logEndOffset();
+        followsAsEmpty =
+                log.hasLostProducers() && isNeitherInSyncNorEligible() && log.logStartOffset() == log.logEndOffset();
         effects.add(new ReplicaEffect.SendFollow(
                 leader,
                 stream,
@@ -209,15 +210,15 @@ final class FollowerRole {
         }
     }
 
-    private void pause(long nowMs) {
+    private void backOff(long nowMs) {
         state = State.PAUSED;
-        deadlineMs = nowMs + pauseMs;
-        pauseMs = new Backoff(settings.followRetryMs(), settings.lagTimeMaxMs()).afterMs(pauseMs);
+        deadlineMs = nowMs + backoffMs;
+        backoffMs = new Backoff(settings.followRetryMs(), settings.lagTimeMaxMs()).afterMs(backoffMs);
     }
 
     void refused(ReplicaEvent.FollowRefusedReceived event, long nowMs) {
         if ((state == State.ASKED || state == State.ACTIVE) && event.number() == number) {
-            pause(nowMs);
+            backOff(nowMs);
         }
     }
 
@@ -227,7 +228,7 @@ final class FollowerRole {
      */
     void appendFailed(ErrorCode code, long nowMs, List<ReplicaEffect> effects) {
         if (code == ErrorCode.DISK_FULL) {
-            pauseMs = Math.max(pauseMs, 2 * settings.streamlessTimeMaxMs());
+            backoffMs = Math.max(backoffMs, 2 * settings.streamlessTimeMaxMs());
         }
         if (replacedHighWatermark >= 0) {
             // The start-over failed and the log is unchanged, so its previous high watermark applies again.
@@ -236,12 +237,12 @@ final class FollowerRole {
             refilledBelow = 0;
         }
         failedAtOffset = log.logEndOffset();
-        askAgain(nowMs, effects);
+        retryFollow(nowMs, effects);
     }
 
-    private void askAgain(long nowMs, List<ReplicaEffect> effects) {
+    private void retryFollow(long nowMs, List<ReplicaEffect> effects) {
         unfollow(effects);
-        pause(nowMs);
+        backOff(nowMs);
     }
 
     /**
@@ -253,21 +254,21 @@ final class FollowerRole {
         }
         long target = event.truncateTo();
         if (!event.startOver() && target > log.logEndOffset()) {
-            askAgain(nowMs, effects);
+            retryFollow(nowMs, effects);
             return Optional.empty();
         }
-        if (followsAsEmpty && !isOutsideBothSets()) {
+        if (followsAsEmpty && !isNeitherInSyncNorEligible()) {
             // The replica has become in sync or eligible meanwhile, based on its current log.
-            askAgain(nowMs, effects);
+            retryFollow(nowMs, effects);
             return Optional.empty();
         }
         boolean startsOver = event.startOver() || followsAsEmpty;
-        boolean expendable = isUncleanSince() || (startsOver && isOutsideBothSets());
+        boolean expendable = isUncleanSince() || (startsOver && isNeitherInSyncNorEligible());
         if (target < highWatermark.offset() && !expendable) {
             if (log.logEndOffset() < Math.min(event.tombstonesGoneBelow(), event.highWatermark())) {
                 // The leader has committed and compacted without this replica, so it has left the ISR. Its metadata
                 // do not say so yet, and it deletes nothing until they do.
-                askAgain(nowMs, effects);
+                retryFollow(nowMs, effects);
                 return Optional.empty();
             }
             return Optional.of("leader " + leader + " of epoch " + configuration.leaderEpoch() + " asks to "
@@ -292,9 +293,9 @@ final class FollowerRole {
         }
         state = State.ACTIVE;
         deadlineMs = Long.MAX_VALUE;
-        heardHighWatermark = event.highWatermark();
-        heardLogStart = 0;
-        near = target >= event.highWatermark();
+        leaderHighWatermark = event.highWatermark();
+        leaderLogStart = 0;
+        isNearlyCaughtUp = target >= event.highWatermark();
         lease.renew(nowMs);
         ackDue = true;
         return Optional.empty();
@@ -305,7 +306,7 @@ final class FollowerRole {
         return configuration.lastUncleanEpoch() > log.lastEpoch();
     }
 
-    private boolean isOutsideBothSets() {
+    private boolean isNeitherInSyncNorEligible() {
         return configuration
                 .member(configuration.self())
                 .filter(own -> own.inSync() || own.eligible())
@@ -330,13 +331,13 @@ final class FollowerRole {
             return;
         }
         if (event.fromOffset() != log.logEndOffset()) {
-            askAgain(nowMs, effects);
+            retryFollow(nowMs, effects);
             return;
         }
         replacedHighWatermark = -1;
-        heardHighWatermark = Math.max(heardHighWatermark, event.highWatermark());
-        heardLogStart = Math.max(heardLogStart, event.logStartOffset());
-        near = near || event.nextOffset() >= event.highWatermark();
+        leaderHighWatermark = Math.max(leaderHighWatermark, event.highWatermark());
+        leaderLogStart = Math.max(leaderLogStart, event.logStartOffset());
+        isNearlyCaughtUp = isNearlyCaughtUp || event.nextOffset() >= event.highWatermark();
         if (event.nextOffset() >= event.highWatermark()) {
             lease.renew(nowMs);
         }
@@ -352,8 +353,10 @@ final class FollowerRole {
      * Returns whether this follower serves consumers. It may only after comparing its log with the current leader's,
      * since the log could otherwise still be truncated.
      */
-    ReaderState readers() {
-        return settings.readsFromFollowers() && state == State.ACTIVE && isInSync ? lease.state() : ReaderState.REFUSED;
+    FollowerReadState readers() {
+        return settings.readsFromFollowers() && state == State.ACTIVE && isInSync
+                ? lease.state()
+                : FollowerReadState.REFUSED;
     }
 
     // ---- the end of a turn
@@ -367,13 +370,15 @@ final class FollowerRole {
             return;
         }
         if (log.logEndOffset() > failedAtOffset) {
-            pauseMs = settings.followRetryMs();
+            backoffMs = settings.followRetryMs();
         }
-        settleHighWatermark(effects);
-        if (Math.min(heardLogStart, highWatermark.offset()) > log.logStartOffset()) {
-            effects.add(new ReplicaEffect.AdvanceLogStart(Math.min(heardLogStart, highWatermark.offset())));
+        updateHighWatermark(effects);
+        if (Math.min(leaderLogStart, highWatermark.offset()) > log.logStartOffset()) {
+            effects.add(new ReplicaEffect.AdvanceLogStart(Math.min(leaderLogStart, highWatermark.offset())));
         }
-        if (kind == StreamKind.CATCH_UP && near && stream(StreamKind.IN_SYNC) != NO_STREAM) {
+        if (kind == ReplicationStreamKind.CATCH_UP
+                && isNearlyCaughtUp
+                && stream(ReplicationStreamKind.IN_SYNC) != NO_STREAM) {
             follow(nowMs, effects);
             return;
         }
@@ -381,11 +386,11 @@ final class FollowerRole {
     }
 
     /** Sets the high watermark to the leader's, limited to the local log end. Below that, both logs are identical. */
-    private void settleHighWatermark(List<ReplicaEffect> effects) {
+    private void updateHighWatermark(List<ReplicaEffect> effects) {
         // A truncation ends below its offset if compaction has merged the batches around that.
         highWatermark.lowerTo(log.logEndOffset());
         if (state == State.ACTIVE) {
-            highWatermark.advanceTo(Math.min(heardHighWatermark, log.logEndOffset()));
+            highWatermark.advanceTo(Math.min(leaderHighWatermark, log.logEndOffset()));
         }
         highWatermark.publish(effects);
     }
@@ -395,14 +400,14 @@ final class FollowerRole {
         long flushedOffset = log.flushedOffset();
         boolean osMode = log.flushMode() == FlushMode.OS && configuration.flushMode() == FlushMode.OS;
         long recordedLogStart = log.recordedLogStartOffset();
-        ReaderState readers = readers();
+        FollowerReadState readers = readers();
         // Unless the page cache counts, an append is worth a message only once it is flushed.
-        boolean isNews = (osMode && endOffset != ackedEndOffset)
+        boolean hasChanged = (osMode && endOffset != ackedEndOffset)
                 || flushedOffset != ackedFlushedOffset
                 || osMode != ackedOsMode
                 || recordedLogStart != ackedLogStart
                 || readers != ackedReaders;
-        if (!ackDue && !isNews) {
+        if (!ackDue && !hasChanged) {
             return;
         }
         ackDue = false;

@@ -108,11 +108,11 @@ final class FollowerSendState {
 
     /**
      * Returns when a follower with consumers needs the high watermark. It gets a new one at once, and an unchanged one
-     * regularly, which renews its {@link ReadLease}.
+     * regularly, which renews its {@link FollowerReadLease}.
      */
     long eagerUpdateDueMs(long highWatermark, ReplicaSettings settings) {
         return sentHighWatermark == highWatermark
-                ? lastSentMs + Math.max(1, settings.lagTimeMaxMs() / ReadLease.RENEWALS)
+                ? lastSentMs + Math.max(1, settings.lagTimeMaxMs() / FollowerReadLease.RENEWALS)
                 : lastSentMs;
     }
 

@@ -16,17 +16,17 @@ import java.util.List;
 final class IsrPolicy {
     private final ReplicaSettings settings;
     private final ReplicaLog log;
-    private final Followers followers;
+    private final FollowerTracker followers;
     private long confirmed;
     private long proposed;
     private boolean outstanding;
     private int partitionEpoch = -1;
     private long lastWanted;
-    private long lastLookMs;
+    private long lastReviewMs;
     private long lastProposedMs;
-    private long pauseMs;
+    private long backoffMs;
 
-    IsrPolicy(ReplicaSettings settings, ReplicaLog log, Followers followers) {
+    IsrPolicy(ReplicaSettings settings, ReplicaLog log, FollowerTracker followers) {
         this.log = log;
         this.followers = followers;
         this.settings = settings;
@@ -34,7 +34,7 @@ final class IsrPolicy {
 
     void configure(PartitionConfiguration configuration) {
         // After a metadata change there may be a new controller, which has received no proposal.
-        pauseMs = settings.proposalRetryMs();
+        backoffMs = settings.proposalRetryMs();
         if (configuration.partitionEpoch() == partitionEpoch) {
             return;
         }
@@ -101,7 +101,7 @@ final class IsrPolicy {
     /** The time of the next {@link #review} that may find something to do. */
     long nextDeadlineMs() {
         if (outstanding) {
-            return lastLookMs + settings.proposalRetryMs();
+            return lastReviewMs + settings.proposalRetryMs();
         }
         long deadlineMs = Long.MAX_VALUE;
         FollowerProgress[] all = followers.all();
@@ -126,14 +126,14 @@ final class IsrPolicy {
         if (!outstanding && wanted == confirmed) {
             return;
         }
-        lastLookMs = nowMs;
+        lastReviewMs = nowMs;
         if (outstanding && wanted == lastWanted) {
-            if (nowMs < lastProposedMs + pauseMs) {
+            if (nowMs < lastProposedMs + backoffMs) {
                 return;
             }
-            pauseMs = new Backoff(settings.proposalRetryMs(), settings.lagTimeMaxMs()).afterMs(pauseMs);
+            backoffMs = new Backoff(settings.proposalRetryMs(), settings.lagTimeMaxMs()).afterMs(backoffMs);
         } else {
-            pauseMs = settings.proposalRetryMs();
+            backoffMs = settings.proposalRetryMs();
         }
         lastWanted = wanted;
         outstanding = true;

@@ -13,12 +13,12 @@ final class LeaderRole {
     private final ReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
-    private final Followers followers;
+    private final FollowerTracker followers;
     private final LeaderWrites writes;
     private final LeaderTransactions transactions;
     private final IsrPolicy isr;
     private final LeaderLogStart logStart;
-    private final HandOver handOver;
+    private final LeadershipTransferTrigger transferTrigger;
     private final int leaderEpoch;
     private final long epochStartOffset;
 
@@ -29,20 +29,20 @@ final class LeaderRole {
             ReplicaLog log,
             ReplicaSettings settings,
             HighWatermark highWatermark,
-            HandOver handOver,
+            LeadershipTransferTrigger transferTrigger,
             long nowMs) {
         this.log = log;
         this.settings = settings;
         this.highWatermark = highWatermark;
-        this.followers = new Followers(log);
+        this.followers = new FollowerTracker(log);
         this.isr = new IsrPolicy(settings, log, followers);
-        this.handOver = handOver;
-        handOver.begin(nowMs);
+        this.transferTrigger = transferTrigger;
+        transferTrigger.begin(nowMs);
         this.leaderEpoch = configuration.leaderEpoch();
         this.logStart = new LeaderLogStart(log, highWatermark, leaderEpoch, settings.pendingRequestsMax());
         this.epochStartOffset = log.logEndOffset();
         adopt(configuration, nowMs);
-        this.writes = new LeaderWrites(log, settings, highWatermark, handOver, followers);
+        this.writes = new LeaderWrites(log, settings, highWatermark, transferTrigger, followers);
         this.transactions = new LeaderTransactions(log, writes, settings, leaderEpoch, nowMs);
     }
 
@@ -71,7 +71,7 @@ final class LeaderRole {
         configuration = newer;
         followers.configure(newer, nowMs);
         isr.configure(newer);
-        handOver.configure(newer, nowMs);
+        transferTrigger.configure(newer, nowMs);
     }
 
     /** Ends the leadership, and fails all waiting requests. */
@@ -91,7 +91,7 @@ final class LeaderRole {
         logStart.requested(event, isEndKnown(), effects);
     }
 
-    private void settleDeletions(long nowMs, List<ReplicaEffect> effects) {
+    private void completeDeletions(long nowMs, List<ReplicaEffect> effects) {
         if (logStart.isAwaited()) {
             // Below the minimum, a replica outside the ISR may lead next, and it may not have the new log start.
             if (configuration.isrSize() >= configuration.minimum()) {
@@ -123,30 +123,30 @@ final class LeaderRole {
             // Overtaken on the other stream by a newer Follow.
             return;
         }
-        LogLineage.Agreement agreement = LogLineage.of(log)
-                .agreementWith(
-                        new LogLineage(event.epochs(), event.logStartOffset(), event.logEndOffset()),
-                        configuration.mayLackUncleanly(event.follower()));
+        LogDivergenceFinder.ResumePoint resumePoint = LogDivergenceFinder.of(log)
+                .resumePointFor(
+                        new LogDivergenceFinder(event.epochs(), event.logStartOffset(), event.logEndOffset()),
+                        configuration.mayHaveMissedUncleanElection(event.follower()));
         long gone = log.tombstonesGoneBelow();
-        long completeBelow = hasAllCommitted(event.follower(), agreement.offset()) ? gone : event.refilledBelow();
-        if (agreement.offset() < gone && completeBelow < gone) {
-            agreement = new LogLineage.Agreement(log.logStartOffset(), true);
+        long completeBelow = hasAllCommitted(event.follower(), resumePoint.offset()) ? gone : event.refilledBelow();
+        if (resumePoint.offset() < gone && completeBelow < gone) {
+            resumePoint = new LogDivergenceFinder.ResumePoint(log.logStartOffset(), true);
         }
-        if (!agreement.startOver()) {
+        if (!resumePoint.startOver()) {
             logStart.inherit(event.logStartOffset());
         }
         // A follower that starts over gets no record whose tombstone an earlier compaction has applied.
         long tombstonesNeededFrom =
-                agreement.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, completeBelow);
+                resumePoint.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, completeBelow);
         follower.disconnect(nowMs);
-        follower.follow(event, agreement.offset(), new FollowerProgress.CompactionBounds(tombstonesNeededFrom, gone));
+        follower.follow(event, resumePoint.offset(), new FollowerProgress.CompactionBounds(tombstonesNeededFrom, gone));
         effects.add(new ReplicaEffect.SendFollowing(
                 event.follower(),
                 event.streamId(),
                 leaderEpoch,
                 event.number(),
-                agreement.offset(),
-                agreement.startOver(),
+                resumePoint.offset(),
+                resumePoint.startOver(),
                 highWatermark.offset(),
                 gone));
     }
@@ -236,7 +236,7 @@ final class LeaderRole {
 
     void turnEnded(long nowMs, List<ReplicaEffect> effects) {
         advanceHighWatermark(effects);
-        writes.answerDue(nowMs, effects);
+        writes.completeDue(nowMs, effects);
         transactions.turnEnded(nowMs, effects);
         isr.review(Math.max(highWatermark.offset(), epochStartOffset), nowMs, effects);
         for (FollowerProgress follower : followers.all()) {
@@ -245,8 +245,8 @@ final class LeaderRole {
             }
         }
         // This comes after the pushes, which read the log before its start advances.
-        settleDeletions(nowMs, effects);
-        handOver.check(configuration, nowMs, effects);
+        completeDeletions(nowMs, effects);
+        transferTrigger.check(configuration, nowMs, effects);
     }
 
     /**
@@ -298,7 +298,8 @@ final class LeaderRole {
 
     long nextDeadlineMs() {
         long deadline = Math.min(
-                Math.min(writes.earliestDeadlineMs(), logStart.earliestDeadlineMs()), handOver.dueMs(configuration));
+                Math.min(writes.earliestDeadlineMs(), logStart.earliestDeadlineMs()),
+                transferTrigger.dueMs(configuration));
         for (FollowerProgress follower : followers.all()) {
             if (follower != null && follower.isReadyToSend()) {
                 deadline = Math.min(deadline, follower.highWatermarkDueMs(highWatermark.offset(), settings));

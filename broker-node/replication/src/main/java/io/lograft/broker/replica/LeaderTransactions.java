@@ -48,16 +48,16 @@ final class LeaderTransactions {
     private final ReplicaLog log;
     private final LeaderWrites writes;
     private final int leaderEpoch;
-    private final ParkedBatches parked;
+    private final ParkedTransactionalBatches parked;
     /**
      * The admissions by producer id. They are not in the log, so a new leader requests them again, even for open
      * transactions.
      */
     private final Map<Long, Admission> admissions = new HashMap<>();
     /** The coordinator request that each producer's parked batches wait for. */
-    private final Map<Long, ReplicaEffect.Ask> awaited = new HashMap<>();
+    private final Map<Long, ReplicaEffect.CoordinatorRequest> awaited = new HashMap<>();
 
-    private long lastQuestionId;
+    private long lastRequestId;
     /** When parked batches are next retried or expired. */
     private long retryMs = NEVER;
 
@@ -69,7 +69,7 @@ final class LeaderTransactions {
         this.log = log;
         this.writes = writes;
         this.leaderEpoch = leaderEpoch;
-        this.parked = new ParkedBatches(settings.pendingRequestsMax());
+        this.parked = new ParkedTransactionalBatches(settings.pendingRequestsMax());
         if (!log.openTransactions().isEmpty()) {
             reviewLater(nowMs);
         }
@@ -88,7 +88,7 @@ final class LeaderTransactions {
     private void records(Produced event, long nowMs, List<ReplicaEffect> effects) {
         long producerId = event.header().producerId();
         boolean isFirst = !parked.has(producerId);
-        if (isFirst && questionFor(event).isEmpty()) {
+        if (isFirst && requestFor(event).isEmpty()) {
             write(event, nowMs, effects);
         } else if (!parked.add(event)) {
             writes.refuse(
@@ -108,10 +108,10 @@ final class LeaderTransactions {
             return;
         }
         Produced first = parked.first(producerId);
-        Optional<ReplicaEffect.Ask> question = questionFor(first);
-        if (question.isPresent()) {
-            awaited.put(producerId, question.get());
-            effects.add(question.get());
+        Optional<ReplicaEffect.CoordinatorRequest> request = requestFor(first);
+        if (request.isPresent()) {
+            awaited.put(producerId, request.get());
+            effects.add(request.get());
             return;
         }
         parked.removeFirst(producerId);
@@ -130,7 +130,7 @@ final class LeaderTransactions {
     }
 
     /** Returns the coordinator request that a batch must wait for, or empty if it can be appended or refused now. */
-    private Optional<ReplicaEffect.Ask> questionFor(Produced event) {
+    private Optional<ReplicaEffect.CoordinatorRequest> requestFor(Produced event) {
         BatchHeader header = event.header();
         TransactionalWrite.Records records = (TransactionalWrite.Records) event.transaction();
         ProducerStatus status = log.producer(header.producerId());
@@ -147,19 +147,19 @@ final class LeaderTransactions {
         }
         return Optional.of(
                 isAdmitted
-                        ? askOutcome(status)
-                        : new ReplicaEffect.AskAdmission(
+                        ? outcomeRequest(status)
+                        : new ReplicaEffect.RequestAdmission(
                                 leaderEpoch,
-                                ++lastQuestionId,
+                                ++lastRequestId,
                                 new ProducerEpoch(header.producerId(), header.producerEpoch()),
                                 records,
                                 status.markerNumber()));
     }
 
-    private ReplicaEffect.AskOutcome askOutcome(ProducerStatus open) {
-        return new ReplicaEffect.AskOutcome(
+    private ReplicaEffect.RequestOutcome outcomeRequest(ProducerStatus open) {
+        return new ReplicaEffect.RequestOutcome(
                 leaderEpoch,
-                ++lastQuestionId,
+                ++lastRequestId,
                 new ProducerEpoch(open.producerId(), open.epoch()),
                 open.markerNumber(),
                 open.openOffset());
@@ -172,19 +172,19 @@ final class LeaderTransactions {
         writes.produced(event, nowMs, effects);
     }
 
-    void answered(ReplicaEvent.CoordinatorAnswered event, long nowMs, List<ReplicaEffect> effects) {
-        long producerId = event.question().producer().producerId();
-        boolean isAwaited = awaited.remove(producerId, event.question());
-        if (event.question() instanceof ReplicaEffect.AskOutcome question
+    void coordinatorReplied(ReplicaEvent.CoordinatorReplied event, long nowMs, List<ReplicaEffect> effects) {
+        long producerId = event.request().producer().producerId();
+        boolean isAwaited = awaited.remove(producerId, event.request());
+        if (event.request() instanceof ReplicaEffect.RequestOutcome request
                 && event.reply() instanceof TransactionReply.Orphaned orphaned) {
             effects.add(new ReplicaEffect.EndOrphan(
-                    new TransactionalWrite.OrphanEnd(orphaned.decision(), question.openOffset())));
+                    new TransactionalWrite.OrphanEnd(orphaned.decision(), request.openOffset())));
         }
         if (!isAwaited) {
             return;
         }
-        if (event.question() instanceof ReplicaEffect.AskAdmission question
-                && settle(question, event.reply(), effects)) {
+        if (event.request() instanceof ReplicaEffect.RequestAdmission request
+                && applyAdmissionReply(request, event.reply(), effects)) {
             advance(producerId, nowMs, effects);
         } else {
             retryMs = Math.min(retryMs, nowMs + RETRY_MS);
@@ -192,9 +192,10 @@ final class LeaderTransactions {
     }
 
     /** Applies the coordinator's reply. Returns false if the request must be retried. */
-    private boolean settle(ReplicaEffect.AskAdmission question, TransactionReply reply, List<ReplicaEffect> effects) {
-        ProducerEpoch producer = question.producer();
-        String transactionalId = question.records().transactionalId();
+    private boolean applyAdmissionReply(
+            ReplicaEffect.RequestAdmission request, TransactionReply reply, List<ReplicaEffect> effects) {
+        ProducerEpoch producer = request.producer();
+        String transactionalId = request.records().transactionalId();
         if (reply instanceof TransactionReply.Admitted(int number)
                 && number > log.producer(producer.producerId()).markerNumber()) {
             admissions.put(producer.producerId(), new Admission(transactionalId, producer.epoch(), number));
@@ -205,7 +206,7 @@ final class LeaderTransactions {
             refuseParked(
                     producer.producerId(),
                     batch -> batch.header().producerEpoch() == producer.epoch()
-                            && batch.transaction().equals(question.records()),
+                            && batch.transaction().equals(request.records()),
                     failure.code(),
                     failure.message(),
                     effects);
@@ -231,7 +232,7 @@ final class LeaderTransactions {
         ProducerEpoch producer = decision.producer();
         ProducerStatus status = log.producer(producer.producerId());
         if (decision.number() <= status.markerNumber()) {
-            writes.answerWhenLogCommitted(event, effects);
+            writes.completeWhenLogCommitted(event, effects);
         } else if (status.isOpen() && status.epoch() != producer.epoch()) {
             // That transaction has lost its own marker, and must not get the outcome of this one.
             TransactionDecision abort = new TransactionDecision(
@@ -302,9 +303,9 @@ final class LeaderTransactions {
         retryMs = Math.min(retryMs, nowMs + RETRY_MS);
         if (!awaited.containsKey(producerId)) {
             // The end of a turn must not append: what it pushes and flushes is settled already.
-            Optional<ReplicaEffect.Ask> question = questionFor(parked.first(producerId));
-            question.ifPresent(ask -> awaited.put(producerId, ask));
-            effects.add(question.isPresent() ? question.get() : new ReplicaEffect.ResumeParked(producerId));
+            Optional<ReplicaEffect.CoordinatorRequest> request = requestFor(parked.first(producerId));
+            request.ifPresent(next -> awaited.put(producerId, next));
+            effects.add(request.isPresent() ? request.get() : new ReplicaEffect.ResumeParked(producerId));
         }
     }
 
@@ -312,7 +313,7 @@ final class LeaderTransactions {
         List<ProducerStatus> open = log.openTransactions();
         for (ProducerStatus status : open) {
             if (status.openOffset() < reviewedBelow) {
-                effects.add(askOutcome(status));
+                effects.add(outcomeRequest(status));
             }
         }
         reviewMs = NEVER;

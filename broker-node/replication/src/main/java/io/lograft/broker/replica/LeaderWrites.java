@@ -1,7 +1,7 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.log.state.SequenceCheck;
-import io.lograft.broker.replica.PendingRequests.Pending;
+import io.lograft.broker.replica.PendingProduceRequests.Pending;
 import io.lograft.model.Amount;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -17,9 +17,9 @@ final class LeaderWrites {
     private final ReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
-    private final HandOver handOver;
-    private final Followers followers;
-    private final PendingRequests pending;
+    private final LeadershipTransferTrigger transferTrigger;
+    private final FollowerTracker followers;
+    private final PendingProduceRequests pending;
     private final int leaderEpoch;
 
     private PartitionConfiguration configuration;
@@ -30,14 +30,14 @@ final class LeaderWrites {
             ReplicaLog log,
             ReplicaSettings settings,
             HighWatermark highWatermark,
-            HandOver handOver,
-            Followers followers) {
+            LeadershipTransferTrigger transferTrigger,
+            FollowerTracker followers) {
         this.log = log;
         this.settings = settings;
         this.highWatermark = highWatermark;
-        this.handOver = handOver;
+        this.transferTrigger = transferTrigger;
         this.followers = followers;
-        this.pending = new PendingRequests(settings.pendingRequestsMax());
+        this.pending = new PendingProduceRequests(settings.pendingRequestsMax());
         this.configuration = followers.configuration();
         this.leaderEpoch = configuration.leaderEpoch();
     }
@@ -76,7 +76,7 @@ final class LeaderWrites {
         }
         switch (checkSequence(event)) {
             case SequenceCheck.New fresh -> append(event, nowMs, effects);
-            case SequenceCheck.Duplicate duplicate -> answerDuplicate(event, duplicate, effects);
+            case SequenceCheck.Duplicate duplicate -> completeDuplicate(event, duplicate, effects);
             case SequenceCheck.Refused refused -> refuse(event.requestId(), refused.code(), refused.message(), effects);
         }
     }
@@ -120,7 +120,7 @@ final class LeaderWrites {
                 follower.lag().leaderAppends(baseOffset, nowMs);
             }
         }
-        handOver.leaderAppends(nowMs);
+        transferTrigger.leaderAppends(nowMs);
         appendingRequestId = event.requestId();
         effects.add(new ReplicaEffect.Append(event.requestId(), baseOffset, leaderEpoch));
         if (event.acks() == RequiredAcks.ALL) {
@@ -132,7 +132,7 @@ final class LeaderWrites {
     }
 
     /** Completes a duplicate batch, which waits for the commit like the original (R7, P2). */
-    private void answerDuplicate(
+    private void completeDuplicate(
             ReplicaEvent.Produced event, SequenceCheck.Duplicate duplicate, List<ReplicaEffect> effects) {
         long nextOffset = duplicate.lastOffset() + 1;
         if (event.acks() != RequiredAcks.ALL || nextOffset <= highWatermark.offset()) {
@@ -153,22 +153,22 @@ final class LeaderWrites {
     }
 
     /** Completes a duplicate marker once the whole log is committed, since the original's offset is unknown. */
-    void answerWhenLogCommitted(ReplicaEvent.Produced event, List<ReplicaEffect> effects) {
+    void completeWhenLogCommitted(ReplicaEvent.Produced event, List<ReplicaEffect> effects) {
         long lastOffset = log.logEndOffset() - 1;
-        answerDuplicate(event, new SequenceCheck.Duplicate(lastOffset, lastOffset), effects);
+        completeDuplicate(event, new SequenceCheck.Duplicate(lastOffset, lastOffset), effects);
     }
 
     /** The append of the newest request failed and the log is as it was. */
     void appendFailed(ReplicaEvent.AppendFailed event, List<ReplicaEffect> effects) {
         if (event.code() == ErrorCode.DISK_FULL) {
-            handOver.diskFull();
+            transferTrigger.diskFull();
         }
-        pending.takeBack(appendingRequestId);
+        pending.removeIfLast(appendingRequestId);
         refuse(appendingRequestId, event.code(), event.message(), effects);
     }
 
     /** Acknowledges the requests below the high watermark, and refuses those whose time is over. */
-    void answerDue(long nowMs, List<ReplicaEffect> effects) {
+    void completeDue(long nowMs, List<ReplicaEffect> effects) {
         if (!pending.isEmpty()) {
             pending.committed(
                     highWatermark.offset(),

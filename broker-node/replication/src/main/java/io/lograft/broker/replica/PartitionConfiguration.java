@@ -95,7 +95,7 @@ public record PartitionConfiguration(
 
     /** True where this process is to lead the partition. */
     public boolean isLeader() {
-        return leader.isPresent() && leader.get().equals(self) && isOwnLife();
+        return leader.isPresent() && leader.get().equals(self) && isCurrentIncarnation();
     }
 
     /** Returns a copy without a leader, for use while the leader may not lead yet. */
@@ -119,12 +119,12 @@ public record PartitionConfiguration(
     }
 
     /** Returns true if this broker has a replica, and the metadata has this process's broker epoch for it. */
-    public boolean isOwnLife() {
+    public boolean isCurrentIncarnation() {
         return member(self).filter(own -> own.brokerEpoch() == selfBrokerEpoch).isPresent();
     }
 
     /** Returns true if a replica may not have followed since an unclean election dropped committed records. */
-    boolean mayLackUncleanly(BrokerId replica) {
+    boolean mayHaveMissedUncleanElection(BrokerId replica) {
         return lastUncleanEpoch >= 0
                 && member(replica)
                         .filter(known -> known.inSync() || known.eligible())

@@ -58,8 +58,8 @@ public final class PartitionReplica {
     /** Why the replica has stopped for good; null while it has not. */
     private String failure;
 
-    private final HandOver handOver;
-    private final ReadLease lease;
+    private final LeadershipTransferTrigger transferTrigger;
+    private final FollowerReadLease lease;
 
     private long lastFollowNumber;
     /** The offset that must be flushed before the log records flush mode COMMIT; -1 if no such change is pending. */
@@ -77,15 +77,15 @@ public final class PartitionReplica {
         this.settings = settings;
         this.highWatermark = new HighWatermark(Math.clamp(highWatermark, log.logStartOffset(), log.logEndOffset()));
         this.invariants = new ReplicaInvariants(log, this.highWatermark);
-        this.handOver = new HandOver(log, settings);
-        this.lease = new ReadLease(settings.lagTimeMaxMs());
+        this.transferTrigger = new LeadershipTransferTrigger(log, settings);
+        this.lease = new FollowerReadLease(settings.lagTimeMaxMs());
         this.lastFollowNumber = firstFollowNumber - 1;
     }
 
     /** Takes one event; appends what is to be done to {@code effects}. */
     public void on(ReplicaEvent event, long nowMs, List<ReplicaEffect> effects) {
         if (failure != null) {
-            answerAsFailed(event, effects);
+            refuseAsFailed(event, effects);
             return;
         }
         int first = effects.size();
@@ -94,16 +94,16 @@ public final class PartitionReplica {
         try {
             decide(event, nowMs, effects);
             for (int i = first; i < effects.size(); i++) {
-                invariants.decided(effects.get(i), configuration);
+                invariants.checkEffect(effects.get(i), configuration);
             }
             if (wasLeader && leader != null) {
-                invariants.led(highWatermarkBefore, configuration);
+                invariants.checkHighWatermark(highWatermarkBefore, configuration);
             }
         } catch (BrokenInvariantException broken) {
             // Nothing that was decided on a wrong state is carried out. The shell answers the open requests.
             effects.subList(first, effects.size()).clear();
             highWatermark.lowerTo(highWatermarkBefore);
-            breakDown(broken.getMessage(), effects);
+            failOnBrokenInvariant(broken.getMessage(), effects);
         }
     }
 
@@ -120,7 +120,7 @@ public final class PartitionReplica {
             case StorageFailed failed -> fail(failed.reason(), effects);
             case ReplicaEvent.ReadersChanged changed -> lease.readersChanged(changed.arePresent(), nowMs);
             case ReplicaEvent.LogReplaced replaced -> highWatermark.restartAt(log.logStartOffset());
-            case DrainStarted started -> handOver.drain();
+            case DrainStarted started -> transferTrigger.drain();
             case FollowReceived follow -> followReceived(follow, nowMs, effects);
             case ToLeader toLeader -> onLeaderSide(toLeader, nowMs, effects);
             case ToFollower toFollower -> onFollowerSide(toFollower, nowMs, effects);
@@ -134,8 +134,8 @@ public final class PartitionReplica {
         switch (event) {
             case FollowerAcked acked -> leader.acked(acked, nowMs, effects);
             case Sent sent -> leader.sent(sent, nowMs, effects);
-            case ReplicaEvent.CoordinatorAnswered answered ->
-                leader.transactions().answered(answered, nowMs, effects);
+            case ReplicaEvent.CoordinatorReplied replied ->
+                leader.transactions().coordinatorReplied(replied, nowMs, effects);
             case ReplicaEvent.ParkedDue due -> leader.transactions().advance(due.producerId(), nowMs, effects);
             case RetentionDue due -> leader.retentionDue(due, effects);
             case FollowerStreamReady ready -> leader.streamReady(ready);
@@ -151,7 +151,8 @@ public final class PartitionReplica {
         switch (event) {
             case AppendReceived append -> follower.appendReceived(append, nowMs, effects);
             case FollowingReceived following ->
-                follower.following(following, nowMs, effects).ifPresent(broken -> breakDown(broken, effects));
+                follower.following(following, nowMs, effects)
+                        .ifPresent(broken -> failOnBrokenInvariant(broken, effects));
             case FollowRefusedReceived refused -> follower.refused(refused, nowMs);
             case LeaderStreamOpened opened -> follower.streamOpened(opened, nowMs, effects);
             case LeaderStreamClosed closed -> follower.streamClosed(closed);
@@ -183,7 +184,7 @@ public final class PartitionReplica {
         flushModeChanged(newer, effects);
         if (newer.isLeader()) {
             lead(sameEpoch, nowMs, effects);
-        } else if (newer.leader().isPresent() && newer.isOwnLife()) {
+        } else if (newer.leader().isPresent() && newer.isCurrentIncarnation()) {
             followLeader(nowMs, effects);
         } else {
             stopLeading(effects);
@@ -197,7 +198,7 @@ public final class PartitionReplica {
      */
     private void flushModeChanged(PartitionConfiguration newer, List<ReplicaEffect> effects) {
         commitsFrom = -1;
-        if (log.flushMode() == newer.flushMode() || !newer.isOwnLife()) {
+        if (log.flushMode() == newer.flushMode() || !newer.isCurrentIncarnation()) {
             return;
         }
         if (newer.flushMode() == FlushMode.OS) {
@@ -214,7 +215,7 @@ public final class PartitionReplica {
             return;
         }
         stopLeading(effects);
-        leader = new LeaderRole(configuration, log, settings, highWatermark, handOver, nowMs);
+        leader = new LeaderRole(configuration, log, settings, highWatermark, transferTrigger, nowMs);
     }
 
     private void followLeader(long nowMs, List<ReplicaEffect> effects) {
@@ -252,10 +253,10 @@ public final class PartitionReplica {
         }
     }
 
-    private void breakDown(String reason, List<ReplicaEffect> effects) {
+    private void failOnBrokenInvariant(String reason, List<ReplicaEffect> effects) {
         if (leader != null) {
             // The broker stays alive, so nothing else would make the controller choose another leader.
-            effects.add(new ReplicaEffect.RequestHandOver(configuration.leaderEpoch(), reason));
+            effects.add(new ReplicaEffect.RequestLeadershipTransfer(configuration.leaderEpoch(), reason));
         }
         fail(reason, effects);
         effects.add(new ReplicaEffect.FailReplica(reason));
@@ -267,7 +268,7 @@ public final class PartitionReplica {
         stopFollowing(effects);
     }
 
-    private void answerAsFailed(ReplicaEvent event, List<ReplicaEffect> effects) {
+    private void refuseAsFailed(ReplicaEvent event, List<ReplicaEffect> effects) {
         switch (event) {
             case Produced produced -> refuse(produced, ErrorCode.STORAGE_ERROR, failure, effects);
             case DeletionRequested deletion ->
@@ -361,7 +362,7 @@ public final class PartitionReplica {
      * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
      * @param lastReadEpoch leader epoch of the last record read, -1 for none
      */
-    public FetchVerdict judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch) {
+    public FetchDecision checkFetch(long offset, int clientLeaderEpoch, int lastReadEpoch) {
         ErrorCode code = leadershipError(Math.max(clientLeaderEpoch, -1));
         if (code != ErrorCode.NONE) {
             return refuseFetch(code, leadershipMessage(clientLeaderEpoch), -1);
@@ -377,13 +378,13 @@ public final class PartitionReplica {
             return refuseFetch(ErrorCode.OFFSET_NOT_AVAILABLE, endNotKnown(), -1);
         }
         if (lastReadEpoch >= 0 && offset > log.firstOffset()) {
-            LogLineage history = LogLineage.forReaders(log);
+            LogDivergenceFinder history = LogDivergenceFinder.forReaders(log);
             if (offset > history.logStartOffset() && history.epochAt(offset - 1) != lastReadEpoch) {
                 if (configuration.lastUncleanEpoch() <= lastReadEpoch) {
                     // Nothing that was committed has been dropped since, so it is this log that is behind.
                     return refuseFetch(ErrorCode.UNKNOWN_LEADER_EPOCH, leadershipMessage(clientLeaderEpoch), -1);
                 }
-                long divergedAt = Math.min(history.endOfUpTo(lastReadEpoch), offset - 1);
+                long divergedAt = Math.min(history.endOffsetForEpoch(lastReadEpoch), offset - 1);
                 return refuseFetch(
                         ErrorCode.LOG_TRUNCATED,
                         "the record at " + (offset - 1) + " of epoch " + lastReadEpoch
@@ -394,16 +395,16 @@ public final class PartitionReplica {
         if (offset > log.logEndOffset()) {
             return refuseFetch(ErrorCode.OFFSET_OUT_OF_RANGE, outOfRange(offset), -1);
         }
-        return new FetchVerdict.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
+        return new FetchDecision.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
     }
 
     /**
      * Returns the high watermark for a latest-offset request, which a metadata barrier must then confirm. Refuses the
      * request while a new leader does not know the committed end.
      */
-    public FetchVerdict judgeEnd(int clientLeaderEpoch) {
-        FetchVerdict verdict = judgeLeadership(clientLeaderEpoch);
-        return verdict instanceof FetchVerdict.Committed && !leader.isEndKnown()
+    public FetchDecision checkEndOffset(int clientLeaderEpoch) {
+        FetchDecision verdict = checkLeadership(clientLeaderEpoch);
+        return verdict instanceof FetchDecision.Committed && !leader.isEndKnown()
                 ? refuseFetch(ErrorCode.OFFSET_NOT_AVAILABLE, endNotKnown(), -1)
                 : verdict;
     }
@@ -412,21 +413,21 @@ public final class PartitionReplica {
      * Checks only that this replica leads in the client's epoch. On a new leader, the returned high watermark may still
      * be too low.
      */
-    public FetchVerdict judgeLeadership(int clientLeaderEpoch) {
+    public FetchDecision checkLeadership(int clientLeaderEpoch) {
         ErrorCode code = leadershipError(Math.max(clientLeaderEpoch, -1));
         if (code != ErrorCode.NONE) {
             return refuseFetch(code, leadershipMessage(clientLeaderEpoch), -1);
         }
-        return new FetchVerdict.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
+        return new FetchDecision.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
     }
 
     /** The offset after the last record of this leader epoch or, where there is none, of the greatest below it. */
     public long endOfEpoch(int leaderEpoch) {
-        return LogLineage.forReaders(log).endOfUpTo(leaderEpoch);
+        return LogDivergenceFinder.forReaders(log).endOffsetForEpoch(leaderEpoch);
     }
 
-    private FetchVerdict refuseFetch(ErrorCode code, String message, long divergedAt) {
-        return new FetchVerdict.Refused(
+    private FetchDecision refuseFetch(ErrorCode code, String message, long divergedAt) {
+        return new FetchDecision.Refused(
                 code, message, leaderId(), leaderEpoch(), log.firstOffset(), log.logEndOffset(), divergedAt);
     }
 
@@ -471,7 +472,7 @@ public final class PartitionReplica {
 
     /** True while this replica follows, and consumers may read it up to its high watermark. */
     public boolean servesAsFollower() {
-        return follower != null && follower.readers() != ReaderState.REFUSED;
+        return follower != null && follower.readers() != FollowerReadState.REFUSED;
     }
 
     /** The followers that this leader may send consumers to; empty unless it leads. */

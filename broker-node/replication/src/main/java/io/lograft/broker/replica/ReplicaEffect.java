@@ -148,7 +148,7 @@ public sealed interface ReplicaEffect {
             long flushedOffset,
             boolean osMode,
             long recordedLogStart,
-            ReaderState readers)
+            FollowerReadState readers)
             implements ToPeer {}
 
     /** Tell the leader that the replica no longer follows on this stream. */
@@ -157,21 +157,21 @@ public sealed interface ReplicaEffect {
     // ---- about transactions
 
     /**
-     * Send a request to the producer's transaction coordinator, then deliver {@link ReplicaEvent.CoordinatorAnswered}.
+     * Send a request to the producer's transaction coordinator, then deliver {@link ReplicaEvent.CoordinatorReplied}.
      * The leader epoch and id only make each request unique.
      */
-    sealed interface Ask extends OfTransaction {
+    sealed interface CoordinatorRequest extends OfTransaction {
         ProducerEpoch producer();
     }
 
     /** Request permission for this partition to append the producer's batches. */
-    record AskAdmission(
+    record RequestAdmission(
             int leaderEpoch, long id, ProducerEpoch producer, TransactionalWrite.Records records, int lastMarkerNumber)
-            implements Ask {}
+            implements CoordinatorRequest {}
 
     /** Query whether a marker will be sent for the transaction that begins at {@code openOffset}. */
-    record AskOutcome(int leaderEpoch, long id, ProducerEpoch producer, int lastMarkerNumber, long openOffset)
-            implements Ask {}
+    record RequestOutcome(int leaderEpoch, long id, ProducerEpoch producer, int lastMarkerNumber, long openOffset)
+            implements CoordinatorRequest {}
 
     /** Deliver {@link ReplicaEvent.ParkedDue} after the effects of this event. */
     record ResumeParked(long producerId) implements OfTransaction {}
@@ -188,7 +188,7 @@ public sealed interface ReplicaEffect {
     record ProposeIsr(int partitionEpoch, int leaderEpoch, List<IsrMember> members) implements ToController {}
 
     /** Ask the controller to give leadership to another live member of the in-sync or the eligible set. */
-    record RequestHandOver(int leaderEpoch, String reason) implements ToController {}
+    record RequestLeadershipTransfer(int leaderEpoch, String reason) implements ToController {}
 
     /** Stop this replica and log the broken invariant. Delete nothing. */
     record FailReplica(String reason) implements ToController {}

@@ -148,7 +148,7 @@ public sealed interface ReplicaEvent {
     // ---- on the leader's side, about transactions
 
     /** The transaction coordinator's reply. There is exactly one for each request. */
-    record CoordinatorAnswered(ReplicaEffect.Ask question, TransactionReply reply) implements ToLeader {}
+    record CoordinatorReplied(ReplicaEffect.CoordinatorRequest request, TransactionReply reply) implements ToLeader {}
 
     /** Follows {@link ReplicaEffect.ResumeParked}. */
     record ParkedDue(long producerId) implements ToLeader {}
@@ -167,7 +167,7 @@ public sealed interface ReplicaEvent {
             BrokerId follower,
             long followerBrokerEpoch,
             long streamId,
-            StreamKind kind,
+            ReplicationStreamKind kind,
             int leaderEpoch,
             long number,
             long logStartOffset,
@@ -190,7 +190,7 @@ public sealed interface ReplicaEvent {
             long flushedOffset,
             boolean osMode,
             long recordedLogStart,
-            ReaderState readers)
+            FollowerReadState readers)
             implements ToLeader {
         /** Creates the event for a follower that serves no consumers. */
         public FollowerAcked(
@@ -211,7 +211,7 @@ public sealed interface ReplicaEvent {
                     flushedOffset,
                     osMode,
                     recordedLogStart,
-                    ReaderState.REFUSED);
+                    FollowerReadState.REFUSED);
         }
     }
 
@@ -238,10 +238,10 @@ public sealed interface ReplicaEvent {
     // ---- on the follower's side, from the leader
 
     /** A stream to the broker asked for by {@link ReplicaEffect.ConnectTo} is open. */
-    record LeaderStreamOpened(BrokerId leader, StreamKind kind, long streamId) implements ToFollower {}
+    record LeaderStreamOpened(BrokerId leader, ReplicationStreamKind kind, long streamId) implements ToFollower {}
 
     /** The stream is gone; the shell tries to reopen it. */
-    record LeaderStreamClosed(BrokerId leader, StreamKind kind, long streamId) implements ToFollower {}
+    record LeaderStreamClosed(BrokerId leader, ReplicationStreamKind kind, long streamId) implements ToFollower {}
 
     /**
      * The leader accepts a Follow.

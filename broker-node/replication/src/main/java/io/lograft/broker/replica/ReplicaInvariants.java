@@ -18,7 +18,7 @@ final class ReplicaInvariants {
     }
 
     /** Checks one effect against the log as it is before the effect. */
-    void decided(ReplicaEffect effect, PartitionConfiguration configuration) {
+    void checkEffect(ReplicaEffect effect, PartitionConfiguration configuration) {
         switch (effect) {
             case ReplicaEffect.Append append -> {
                 Check.that(configuration.isLeader(), "a replica that is not the leader appends a client's batch");
@@ -50,7 +50,7 @@ final class ReplicaInvariants {
     }
 
     /** Checks how a leader has moved the high watermark since it was at {@code before}. */
-    void led(long before, PartitionConfiguration configuration) {
+    void checkHighWatermark(long before, PartitionConfiguration configuration) {
         long now = highWatermark.offset();
         Check.atMost(before, now, "the leader lowers the high watermark");
         if (now > before) {

@@ -1,7 +1,7 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.RemoteSpan;
+import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
@@ -22,8 +22,8 @@ public interface ReplicaLog {
     long recordedLogStartOffset();
 
     /** Returns the range that clients may read from remote storage. Replication ignores it. */
-    default RemoteSpan remote() {
-        return RemoteSpan.NONE;
+    default RemoteOffsetRange remote() {
+        return RemoteOffsetRange.NONE;
     }
 
     /** Where the partition starts for clients. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import java.util.concurrent.CompletableFuture;
 
 /** Submits metadata commands to the controller. Thread-safe. */
@@ -11,7 +11,7 @@ public interface CommandSubmitter {
      * Hands a command to the controller. Completes once the change is committed and this broker has applied it; never
      * exceptionally: a command that the controller did not carry out is a refusal in the reply.
      */
-    CompletableFuture<CommandReply> submit(MetadataCommand command);
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command);
 
     /**
      * Returns a submitter that sends commands through {@code other} instead. A submitter that checks commands keeps

@@ -18,7 +18,7 @@ public record ProduceLimits(int batchBytesMax, long inFlightBytesMax, long timeo
     }
 
     /** Returns the timeout to use for a client's requested timeout. 0 or less selects the default. */
-    public long timeoutMs(long asked) {
-        return asked <= 0 ? timeoutMsDefault : Math.min(asked, timeoutMsMax);
+    public long timeoutMs(long requestedMs) {
+        return requestedMs <= 0 ? timeoutMsDefault : Math.min(requestedMs, timeoutMsMax);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.Amount;
@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Refuses {@code remote.storage.enable=true} while a broker has no store. Under that broker a partition would keep all its
- * records on the disks, and could not read uploaded ones. Safe for use by several threads.
+ * Refuses {@code remote.storage.enable=true} while a broker has no store. Under that broker a partition would keep all
+ * its records on the disks, and could not read uploaded ones. Safe for use by several threads.
  *
- * <p>The guard waits for other brokers, and a {@link CommandBatch} cannot. So it stands between the batch and the
+ * <p>The guard waits for other brokers, and a {@link TopicCommandBatch} cannot. So it stands between the batch and the
  * controller.
  *
  * @param brokersWithoutStore never fails
@@ -27,7 +27,7 @@ public record RemoteStorageGuard(
     private static final String KEY = RemoteSettingTable.REMOTE_STORAGE.topicKey();
 
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         if (!asksForUploads(command)) {
             return controller.submit(command);
         }
@@ -53,18 +53,18 @@ public record RemoteStorageGuard(
     }
 
     /** Refuses the changes that enable remote storage. The request's other topics are still changed. */
-    private CompletableFuture<CommandReply> refuse(MetadataCommand command, List<BrokerId> lacking) {
+    private CompletableFuture<MetadataCommandReply> refuse(MetadataCommand command, List<BrokerId> lacking) {
         if (!(command instanceof MetadataCommand.ChangeTopics all)) {
-            return CompletableFuture.completedFuture(CommandReply.refused(
+            return CompletableFuture.completedFuture(MetadataCommandReply.refused(
                     ErrorCode.INVALID_CONFIG,
                     "topic setting " + KEY + "=true needs tiered storage, but broker " + Amount.some(lacking)
                             + (lacking.size() == 1 ? " has no " : " have no ") + RemoteSettingTable.REMOTE_URL.key()));
         }
-        List<CompletableFuture<CommandReply>> replies = all.changes().stream()
+        List<CompletableFuture<MetadataCommandReply>> replies = all.changes().stream()
                 .map(change -> asksForUploads(change) ? refuse(change, lacking) : controller.submit(change))
                 .toList();
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-                .thenApply(done -> CommandReply.ok(new CommandReply.Parts(
+                .thenApply(done -> MetadataCommandReply.ok(new MetadataCommandReply.Parts(
                         replies.stream().map(CompletableFuture::join).toList())));
     }
 

@@ -1,20 +1,22 @@
 package io.lograft.broker.service;
 
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.validation.SchemaFaults;
 import io.lograft.broker.validation.SchemaRules;
+import io.lograft.broker.validation.SchemaViolations;
 import io.lograft.record.RecordBatch;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Validates produced records against the schema registry for {@link ProduceIntake}. Thread-safe; never blocks. */
+/**
+ * Validates produced records against the schema registry for {@link ProduceBatchDispatcher}. Thread-safe; never blocks.
+ */
 public interface SchemaValidation {
     /** Checks the records of a sound batch by the schemas that this broker has read so far. */
-    SchemaFaults check(String topic, SchemaRules rules, RecordBatch batch);
+    SchemaViolations check(String topic, SchemaRules rules, RecordBatch batch);
 
     /** Completes once this broker has every schema that was registered before the call. Fails if that takes long. */
     CompletableFuture<Void> catchUp();
 
     /** Counts the faults of a batch that is refused or, if the rules are not enforced, written. */
-    void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaFaults faults);
+    void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaViolations faults);
 }

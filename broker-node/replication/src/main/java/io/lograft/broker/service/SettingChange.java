@@ -3,7 +3,7 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.setting.CompatibilitySettingTable;
+import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
 import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
@@ -27,7 +27,7 @@ import java.util.TreeSet;
 public record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
     /** Kafka's bounds on unflushed records. The flush mode {@code commit} satisfies any value of them. */
     private static final List<Setting<Long>> FLUSH_BOUNDS =
-            List.of(CompatibilitySettingTable.FLUSH_MESSAGES, CompatibilitySettingTable.FLUSH_MS);
+            List.of(KafkaCompatibilitySettingTable.FLUSH_MESSAGES, KafkaCompatibilitySettingTable.FLUSH_MS);
 
     private static final List<Setting<?>> SAFEGUARDS =
             List.of(RemoteSettingTable.REMOTE_STORAGE, TopicSettingTable.READ_ONLY);

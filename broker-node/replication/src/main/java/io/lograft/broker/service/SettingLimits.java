@@ -1,6 +1,6 @@
 package io.lograft.broker.service;
 
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.RecordSettingTable;
@@ -32,17 +32,17 @@ public final class SettingLimits {
     private SettingLimits() {}
 
     /** Returns a refusal if a topic setting, as written by the user, exceeds a limit. */
-    static Optional<CommandReply> refusalOfTopic(Map<String, String> written) {
+    static Optional<MetadataCommandReply> refusalOfTopic(Map<String, String> written) {
         return refusal(ofTopic(written));
     }
 
     /** Returns a refusal if a broker or group setting exceeds a limit. */
-    static Optional<CommandReply> refusal(SettingsOwner owner, Map<String, String> written) {
+    static Optional<MetadataCommandReply> refusal(SettingsOwner owner, Map<String, String> written) {
         return refusal(of(owner, written));
     }
 
     /** Returns a refusal if a group's session timeout is outside the range that this broker allows. */
-    public static Optional<CommandReply> refusalOfSession(SettingSources broker, Map<String, String> written) {
+    public static Optional<MetadataCommandReply> refusalOfSession(SettingSources broker, Map<String, String> written) {
         Setting<Integer> session = GroupSettingTable.CONSUMER_SESSION;
         int least = startedWith(broker, GroupSettingTable.GROUP_SESSION_MIN);
         int most = startedWith(broker, GroupSettingTable.GROUP_SESSION_MAX);
@@ -50,7 +50,7 @@ public final class SettingLimits {
                 .filter(value -> isUnderstood(session, value))
                 .map(session::read)
                 .filter(ms -> ms < least || ms > most)
-                .map(ms -> CommandReply.refused(
+                .map(ms -> MetadataCommandReply.refused(
                         ErrorCode.INVALID_CONFIG,
                         session.keys().group() + "=" + ms + " is not between "
                                 + GroupSettingTable.GROUP_SESSION_MIN.key() + " (" + least + ") and "
@@ -101,10 +101,10 @@ public final class SettingLimits {
         }
     }
 
-    private static Optional<CommandReply> refusal(List<Excess> excesses) {
+    private static Optional<MetadataCommandReply> refusal(List<Excess> excesses) {
         return excesses.stream()
                 .findFirst()
-                .map(excess -> CommandReply.refused(
+                .map(excess -> MetadataCommandReply.refused(
                         ErrorCode.INVALID_CONFIG,
                         excess.key() + "=" + excess.written() + " is beyond what Lograft supports; the limit is "
                                 + excess.effective() + ". Brokers with " + RecordSettingTable.MESSAGE_BYTES_EXCESS.key()

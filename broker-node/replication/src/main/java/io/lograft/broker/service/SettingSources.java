@@ -139,7 +139,7 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
                 settings.put(layered.name(), new SettingValue(holding.plain(), holding.origin()));
             }
         }
-        LinkSettings.of(image, topic.id())
+        MirrorLinkSettings.of(image, topic.id())
                 .forEach((key, value) -> settings.put(key, new SettingValue(value, "mirror")));
         return settings;
     }

@@ -18,7 +18,7 @@ public record ProduceRules(
         CompressionRules compression,
         TimestampRules timestamps,
         boolean areKeysNeeded,
-        Optional<WriteBan> ban,
+        Optional<TopicWriteBan> ban,
         SchemaRules schemas) {
     /** No batch is larger. The metadata of an earlier version may hold a greater setting. */
     public static final int BATCH_BYTES_LIMIT = RecordSettingTable.BATCH_BYTES_LIMIT;
@@ -40,7 +40,7 @@ public record ProduceRules(
     }
 
     /** Returns a copy with this write ban, or with none if it is empty. */
-    public ProduceRules under(Optional<WriteBan> other) {
+    public ProduceRules withWriteBan(Optional<TopicWriteBan> other) {
         return new ProduceRules(batchBytesMax, compression, timestamps, areKeysNeeded, other, schemas);
     }
 

@@ -7,9 +7,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -59,7 +59,7 @@ final class BrokerSessionTest {
                 false);
     }
 
-    private static CommandReply submit(BrokerSession session, MetadataCommand command) throws Exception {
+    private static MetadataCommandReply submit(BrokerSession session, MetadataCommand command) throws Exception {
         return session.submit(command).get(60, TimeUnit.SECONDS);
     }
 
@@ -67,7 +67,7 @@ final class BrokerSessionTest {
     void aWarningNamesThePartitionByItsTopic() throws Exception {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(MetadataProposals.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(IsrProposalSender.class);
         logger.addAppender(lines);
         try (TestCluster cluster = new TestCluster(dir, 1)) {
             TestCluster.TestBroker broker = cluster.startVoter(1);
@@ -76,8 +76,9 @@ final class BrokerSessionTest {
             PartitionId partition =
                     new PartitionId(broker.image().topic("orders").orElseThrow().id(), 0);
 
-            new MetadataProposals(new BrokerId(1), broker.session)
-                    .requestHandOver(partition, new ReplicaEffect.RequestHandOver(0, "its disk is slow"));
+            new IsrProposalSender(new BrokerId(1), broker.session)
+                    .requestLeadershipTransfer(
+                            partition, new ReplicaEffect.RequestLeadershipTransfer(0, "its disk is slow"));
 
             assertThat(lines.list.getFirst().getFormattedMessage()).startsWith("orders-0: asking");
         } finally {
@@ -93,7 +94,7 @@ final class BrokerSessionTest {
             assertThat(broker.session.clusterId())
                     .hasSize(22)
                     .isEqualTo(broker.image().clusterId());
-            CommandReply reply = submit(broker.session, topic("a", 3, 1));
+            MetadataCommandReply reply = submit(broker.session, topic("a", 3, 1));
             assertThat(reply.isOk()).as("%s", reply).isTrue();
             assertThat(broker.image().topic("a")).isPresent();
             long index = broker.session.barrier().get(60, TimeUnit.SECONDS);
@@ -155,7 +156,7 @@ final class BrokerSessionTest {
                             && now.partition(id).orElseThrow().hasLeader())
                     .forEach(wronglyLed::add));
 
-            broker.losses = image -> LostReplicas.ofDamaged(image, self, own);
+            broker.losses = image -> LostReplicaFinder.ofDamaged(image, self, own);
             broker.session.registerAgain("its disk is another one");
             TestCluster.await(
                     "all losses are told",
@@ -195,7 +196,7 @@ final class BrokerSessionTest {
             TestCluster.TestBroker broker = cluster.startVoter(1);
             cluster.awaitLive(1);
             BrokerRef ref = new BrokerRef(new BrokerId(1), broker.session.brokerEpoch());
-            CommandReply reply = submit(broker.session, new MetadataCommand.FenceBrokers(List.of(ref)));
+            MetadataCommandReply reply = submit(broker.session, new MetadataCommand.FenceBrokers(List.of(ref)));
             assertThat(reply.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
             assertThat(broker.sees(1, true)).isTrue();
         }
@@ -361,16 +362,16 @@ final class BrokerSessionTest {
             TestCluster.TestBroker other = leader == tired ? voter : tired;
             BrokerRef self = new BrokerRef(new BrokerId(leader.id), leader.session.brokerEpoch());
             List<HandOverRequest> request = List.of(new HandOverRequest(id, self, 0));
-            CommandReply outside = submit(other.session, new MetadataCommand.HandOverLeadership(request));
+            MetadataCommandReply outside = submit(other.session, new MetadataCommand.HandOverLeadership(request));
             assertThat(outside.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
-            assertThat(other.session.requestHandOver(request)).isTrue();
+            assertThat(other.session.requestLeadershipTransfer(request)).isTrue();
             // In a session the order of messages is kept: the command that follows is behind the one that was dropped.
             assertThat(submit(other.session, new MetadataCommand.NoOp()).isOk()).isTrue();
             assertThat(other.image().partition(id).orElseThrow().isLedBy(self.id()))
                     .isTrue();
 
-            new MetadataProposals(self.id(), leader.session)
-                    .requestHandOver(id, new ReplicaEffect.RequestHandOver(0, "its disk is full"));
+            new IsrProposalSender(self.id(), leader.session)
+                    .requestLeadershipTransfer(id, new ReplicaEffect.RequestLeadershipTransfer(0, "its disk is full"));
             TestCluster.await(
                     "the other leads",
                     () -> other.image().partition(id).orElseThrow().isLedBy(new BrokerId(other.id)));

@@ -62,7 +62,7 @@ final class ControllerCallsTest {
     private CompletableFuture<ChangeVotersResponse> remove(int timeoutMs, ManagedChannel... controllers) {
         Queue<ManagedChannel> inTurn = new ArrayDeque<>(List.of(controllers));
         CompletableFuture<ChangeVotersResponse> outcome = new ControllerCalls(
-                        time.loop(), new ImageKeeper(), inTurn::poll, timeoutMs)
+                        time.loop(), new MetadataImageTracker(), inTurn::poll, timeoutMs)
                 .changeVoters(ChangeVotersRequest.newBuilder()
                         .setRemove(1)
                         .setTimeoutMs(timeoutMs)

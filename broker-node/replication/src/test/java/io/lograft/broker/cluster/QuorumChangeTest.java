@@ -92,7 +92,7 @@ final class QuorumChangeTest {
             Map<Integer, Long> epochs = new TreeMap<>();
             cluster.brokers.values().forEach(broker -> epochs.put(broker.id, broker.session.brokerEpoch()));
             long startNs = System.nanoTime();
-            leaving.node.handOver(60_000).get(60, TimeUnit.SECONDS);
+            leaving.node.transferLeadership(60_000).get(60, TimeUnit.SECONDS);
             TestCluster.await(
                     "all are with the next controller",
                     () -> cluster.running().stream()

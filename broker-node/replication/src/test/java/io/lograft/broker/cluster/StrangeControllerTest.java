@@ -7,11 +7,11 @@ import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -87,17 +87,17 @@ final class StrangeControllerTest {
                 .build()
                 .start();
         session = new BrokerSession(
-                new SessionConfig(
+                new BrokerSessionConfig(
                         new BrokerId(1),
                         UUID::randomUUID,
                         new BrokerAddress("127.0.0.1", server.getPort(), ""),
                         List.of(),
                         "",
                         List.of(new VoterAddress(new BrokerId(2), "127.0.0.1", 1, server.getPort())),
-                        new SessionConfig.Limits(50, 5_000, 5_000, 10)),
+                        new BrokerSessionConfig.Limits(50, 5_000, 5_000, 10)),
                 loop,
                 transport,
-                new SessionListener() {
+                new BrokerSessionListener() {
                     @Override
                     public void registered(long brokerEpoch, boolean isResumed) {}
 
@@ -115,7 +115,7 @@ final class StrangeControllerTest {
                         fatal.add(new AssertionError(error.toString()));
                     }
                 },
-                Interceptor.none());
+                StateMachineInterceptor.none());
         session.start();
     }
 
@@ -130,7 +130,7 @@ final class StrangeControllerTest {
     @Test
     void noMessageEndsTheBroker() throws Exception {
         TestCluster.await("each message was answered by another session", () -> sessions.get() > STRANGE.size());
-        CommandReply reply = session.submit(new MetadataCommand.NoOp()).get(20, TimeUnit.SECONDS);
+        MetadataCommandReply reply = session.submit(new MetadataCommand.NoOp()).get(20, TimeUnit.SECONDS);
         assertThat(reply.error()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
         assertThat(fatal).isEmpty();
     }

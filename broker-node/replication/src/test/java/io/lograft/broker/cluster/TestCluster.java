@@ -6,12 +6,12 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.controller.BrokerFacts;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
-import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.controller.LivenessSettings;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.controller.LocalBrokerInfo;
+import io.lograft.broker.controller.PreferredLeaderSettings;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.BrokerAddress;
@@ -203,7 +203,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    final class TestBroker implements SessionListener {
+    final class TestBroker implements BrokerSessionListener {
         final int id;
         final ConcurrentLinkedQueue<String> events = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<Throwable> fatal = new ConcurrentLinkedQueue<>();
@@ -233,25 +233,25 @@ final class TestCluster implements AutoCloseable {
             QuorumConfig quorum =
                     new QuorumConfig(self, voters, dir(id), "127.0.0.1", timings, QuorumConfig.Limits.STANDARD);
             ControllerSettings settings = ControllerSettings.of(
-                    LivenessSettings.of(sessionTimeoutMs, 300), new LeaderReturnSettings(true, 5_000, 0));
+                    LivenessSettings.of(sessionTimeoutMs, 300), new PreferredLeaderSettings(true, 5_000, 0));
             node = new ControllerNode(quorum, settings, transport, peers, new Facts(), fatal::add);
             NettyServerBuilder builder = transport.server(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port == 0 ? self.grpcPort() : port));
             node.services().forEach(builder::addService);
             server = builder.build().start();
             session = new BrokerSession(
-                    new SessionConfig(
+                    new BrokerSessionConfig(
                             broker,
                             UUID::randomUUID,
                             new BrokerAddress("127.0.0.1", advertisedPortOfTheNext.orElseGet(server::getPort), ""),
                             List.of(directory),
                             clusterIdOfTheNext,
                             voters,
-                            new SessionConfig.Limits(200, sessionTimeoutMs, 30_000, LOST_MAX)),
+                            new BrokerSessionConfig.Limits(200, sessionTimeoutMs, 30_000, LOST_MAX)),
                     loop,
-                    transport.undisturbed(),
+                    transport.forHeartbeats(),
                     this,
-                    Interceptor.none());
+                    StateMachineInterceptor.none());
         }
 
         @Override
@@ -266,7 +266,7 @@ final class TestCluster implements AutoCloseable {
                             known.address().host(), known.address().port()));
         }
 
-        private final class Facts implements BrokerFacts {
+        private final class Facts implements LocalBrokerInfo {
             @Override
             public CompletableFuture<Void> whenCaughtUp(long index) {
                 return session.whenCaughtUp(index);

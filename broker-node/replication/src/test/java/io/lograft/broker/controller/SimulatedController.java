@@ -6,7 +6,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.health.HealthSettings;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.ratis.CommittedListener;
+import io.lograft.metadata.ratis.MetadataCommitListener;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.BrokerVitals;
@@ -19,16 +19,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Opens this package to the simulator: a broker's controller and its service, over another quorum than Raft's. */
-public final class SimulatedController implements ControllerServiceApi.NodeFacts, BrokerFacts {
+public final class SimulatedController implements ControllerServiceApi.NodeInfo, LocalBrokerInfo {
     private static final ControllerSettings SETTINGS =
-            ControllerSettings.of(LivenessSettings.of(3_000, 300), new LeaderReturnSettings(true, 2_000, 1_500));
+            ControllerSettings.of(LivenessSettings.of(3_000, 300), new PreferredLeaderSettings(true, 2_000, 1_500));
 
     private final Optional<Quorum> quorum;
     private final BrokerSession session;
     private final ControllerRuntime runtime;
     private final ControllerServiceApi service;
 
-    /** The quorum is empty for a broker that does not vote. {@code afterArrived} is as for {@link HeartbeatBarrier}. */
+    /**
+     * The quorum is empty for a broker that does not vote. {@code afterArrived} is as for
+     * {@link UnreadHeartbeatBarrier}.
+     */
     public SimulatedController(
             BrokerSession session, EventLoop loop, Executor afterArrived, PeerChannels peers, Optional<Quorum> quorum) {
         this.quorum = quorum;
@@ -36,11 +39,11 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
         BrokerId self = session.registration().id();
         BrokerProbe probe = new BrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
         MetadataQuorumClient commands = command -> quorum.orElseThrow().submit(command);
-        runtime =
-                new ControllerRuntime(self, loop, SETTINGS, probe, new HeartbeatBarrier(loop, afterArrived), commands);
+        runtime = new ControllerRuntime(
+                self, loop, SETTINGS, probe, new UnreadHeartbeatBarrier(loop, afterArrived), commands);
         quorum.ifPresent(runtime::quorumStarted);
-        service =
-                new ControllerServiceApi(self, loop, runtime, new Registrations(runtime, loop, probe, commands), this);
+        service = new ControllerServiceApi(
+                self, loop, runtime, new BrokerSessionRegistrar(runtime, loop, probe, commands), this);
     }
 
     public void judgeHealth(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
@@ -51,7 +54,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
         return service;
     }
 
-    public CommittedListener changes() {
+    public MetadataCommitListener changes() {
         return runtime;
     }
 
@@ -64,7 +67,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
     }
 
     @Override
-    public BrokerFacts broker() {
+    public LocalBrokerInfo broker() {
         return this;
     }
 

@@ -1,37 +1,37 @@
 package io.lograft.broker.fuzz;
 
+import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.host.BareHost;
-import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.log.LogDirectory;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadJudge;
-import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
@@ -88,21 +88,21 @@ public final class FuzzedBroker implements AutoCloseable {
     private final ReadBuffers buffers = new ReadBuffers(2 << 20);
     private final PartitionRegistry registry = new PartitionRegistry();
     private final ReplicationServer followers = new ReplicationServer(() -> CLUSTER, registry);
-    private final Workers storage = new Workers("storage", 1, loop::broke);
+    private final BlockingTaskPool storage = new BlockingTaskPool("storage", 1, loop::broke);
 
-    private final CoordinatorPort coordinators = new CoordinatorPort();
-    private final ReplicaHost host;
+    private final TransactionCoordinatorPort coordinators = new TransactionCoordinatorPort();
+    private final DirectoryReplicaHost host;
     private final FaultyFileStore ownDisk = DISK.copy();
     private volatile boolean isDiskFailing;
     private int partitionEpoch = 1;
 
     /** Starts it. */
     public FuzzedBroker() {
-        host = new ReplicaHost(
+        host = new DirectoryReplicaHost(
                 open(ownDisk),
                 BareHost.setup(loops(), storage),
                 registry,
-                new Ports(
+                new ReplicaDependencies(
                         followers,
                         new LeaderConnections(loop(), NOBODY, registry, ReplicateRequest.Hello::getDefaultInstance),
                         // A replica that stops for good is a promised outcome.
@@ -137,7 +137,7 @@ public final class FuzzedBroker implements AutoCloseable {
         elect(OTHER, leaderEpoch, true);
         PartitionRuntime follower = registry.find(LED).orElseThrow();
         long endOffset = follower.log().logEndOffset();
-        follower.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, StreamKind.IN_SYNC, 1));
+        follower.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, 1));
         follower.deliver(new ReplicaEvent.FollowingReceived(
                 1, leaderEpoch, FOLLOW_NUMBER, endOffset, false, endOffset, null, 0));
         settle();
@@ -161,7 +161,7 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     /** By which the replicas ask about transactions. */
-    public CoordinatorPort coordinators() {
+    public TransactionCoordinatorPort coordinators() {
         return coordinators;
     }
 
@@ -258,13 +258,13 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     /** Reads the replicas from this source, and takes every leadership for confirmed. */
-    public PartitionReader reader(Leaderships leaderships, ReadSource source) {
-        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+    public PartitionReader reader(PartitionLeaderLookup leaderLookup, FetchBatchSource source) {
+        FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
         return new PartitionReader(
                 registry,
-                leaderships,
-                new ReadJudge(leaderships, barrier),
-                new LeaderOffsets(registry, leaderships, barrier, loop()),
+                leaderLookup,
+                new FetchOffsetValidator(leaderLookup, barrier),
+                new LeaderOffsetLookup(registry, leaderLookup, barrier, loop()),
                 source,
                 buffers);
     }
@@ -312,7 +312,7 @@ public final class FuzzedBroker implements AutoCloseable {
 
     private static long read(PartitionLog log, long offset) {
         try {
-            return log.read(offset, BATCH_BYTES_MAX, log.logEndOffset()) instanceof LogRead.Batches batches
+            return log.read(offset, BATCH_BYTES_MAX, log.logEndOffset()) instanceof LogReadResult.Batches batches
                     ? batches.nextOffset()
                     : -1;
         } catch (IOException failed) {

@@ -15,7 +15,7 @@ public final class BareHost {
     private BareHost() {}
 
     /** All blocking work runs on the one storage thread. */
-    public static ReplicaHost.Setup setup(EventLoopGroup loops, Executor storage) {
+    public static DirectoryReplicaHost.Setup setup(EventLoopGroup loops, Executor storage) {
         ThreadSource threads = new ThreadSource() {
             @Override
             public EventLoop loop(String name, Clock clock) {
@@ -32,25 +32,26 @@ public final class BareHost {
                 return Runnable::run;
             }
         };
-        return new ReplicaHost.Setup(loops, threads, HostFixture.SETTINGS, ReplicaHost.Cores.PLAIN);
+        return new DirectoryReplicaHost.Setup(
+                loops, threads, HostFixture.SETTINGS, DirectoryReplicaHost.CoreFactory.PLAIN);
     }
 
     /** Opens the replica unless it runs. */
-    public static void configure(ReplicaHost host, ReplicaSpec spec) {
+    public static void configure(DirectoryReplicaHost host, ReplicaSpec spec) {
         host.replica(spec.id()).orElseGet(() -> host.open(spec).join()).configure(spec);
     }
 
-    public static void stop(ReplicaHost host, PartitionId id) {
+    public static void stop(DirectoryReplicaHost host, PartitionId id) {
         beginStop(host, id).join();
     }
 
     /** For a test that runs the loop itself. */
-    public static CompletableFuture<?> beginStop(ReplicaHost host, PartitionId id) {
+    public static CompletableFuture<?> beginStop(DirectoryReplicaHost host, PartitionId id) {
         return host.stop(id);
     }
 
     /** Stops the replica and deletes its log, for the same kind of test. */
-    public static CompletableFuture<?> beginDelete(ReplicaHost host, PartitionId id, TopicPartition name) {
+    public static CompletableFuture<?> beginDelete(DirectoryReplicaHost host, PartitionId id, TopicPartition name) {
         return host.stop(id).thenCompose(stopped -> host.delete(name, id.topic()));
     }
 }

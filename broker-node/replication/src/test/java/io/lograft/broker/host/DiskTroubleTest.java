@@ -2,8 +2,8 @@ package io.lograft.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.host.life.ReplicaLife;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.host.life.ReplicaLifecycle;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -11,11 +11,11 @@ import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.StreamKind;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
@@ -61,13 +61,14 @@ final class DiskTroubleTest {
         leaveRoom(500);
         assertThat(((ProduceOutcome.Refused) produce(0)).code()).isEqualTo(ErrorCode.DISK_FULL);
         assertThat(broker.requests.getFirst()).contains("disk is full");
-        assertThat(((LogRead.Batches) runtime(0).read(0, 10_000, 1)).nextOffset())
+        assertThat(((LogReadResult.Batches) runtime(0).read(0, 10_000, 1)).nextOffset())
                 .isEqualTo(1);
 
         leaveRoom(0);
         assertThat(broker.checkpoint()).isCompletedExceptionally();
         broker.configure(spec(1, FlushMode.COMMIT));
-        assertThat(broker.replicas.placesIn(ReplicaLife.State.WAITING_FOR_ROOM)).hasSize(1);
+        assertThat(broker.replicas.locationsIn(ReplicaLifecycle.State.WAITING_FOR_ROOM))
+                .hasSize(1);
 
         leaveRoom(EMPTY_DISK_BYTES);
         assertThat(((ProduceOutcome.Acknowledged) produce(0)).baseOffset()).isEqualTo(1);
@@ -161,7 +162,7 @@ final class DiskTroubleTest {
         broker.replicaFailures = failures::add;
         BrokerId other = new BrokerId(2);
         broker.configure(ledBy(other, 10));
-        runtime(0).deliver(new ReplicaEvent.LeaderStreamOpened(other, StreamKind.IN_SYNC, 1));
+        runtime(0).deliver(new ReplicaEvent.LeaderStreamOpened(other, ReplicationStreamKind.IN_SYNC, 1));
         long number = new PartitionRegistry().firstFollowNumber(id(0));
         // The leader asks it to drop a committed record.
         runtime(0).deliver(new ReplicaEvent.FollowingReceived(1, 10, number, 0, false, 0, null, 0));
@@ -211,7 +212,7 @@ final class DiskTroubleTest {
         ByteBuffer batch = batch(1_000);
         List<ProduceOutcome> outcomes = new ArrayList<>();
         runtime(partition)
-                .produce(new ProduceWork(
+                .produce(new ProduceBatchRequest(
                         batch,
                         BatchHeader.read(batch, 0),
                         RequiredAcks.ALL,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchBuilder;
@@ -137,7 +137,7 @@ final class FsyncCountTest {
             builder.append(1_000, null, new byte[1]);
             ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
             broker.running(spec)
-                    .produce(new ProduceWork(
+                    .produce(new ProduceBatchRequest(
                             batch,
                             BatchHeader.read(batch, 0),
                             RequiredAcks.ALL,

@@ -4,36 +4,36 @@ import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.ForwardingStore;
 import io.lograft.broker.log.io.LogFile;
-import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaSettings;
-import io.lograft.broker.replica.runtime.ClusterProposals;
-import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaControllerPort;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
-import io.lograft.broker.replica.runtime.RetentionPace;
+import io.lograft.broker.replica.runtime.RetentionSchedule;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -53,8 +53,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
-final class HostFixture implements ControllerLink, ClusterProposals {
-    static final ReplicaHost.Settings SETTINGS = settings(() -> true);
+final class HostFixture implements ControllerLink, ReplicaControllerPort {
+    static final DirectoryReplicaHost.Settings SETTINGS = settings(() -> true);
     static final BrokerId SELF = new BrokerId(1);
     static final long BROKER_EPOCH = 5;
 
@@ -77,12 +77,12 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     EventLoop metadataLoop;
     PartitionRegistry registry;
     ReplicationServer followers;
-    DirectoryHosts hosts;
+    LogDirectoryRegistry hosts;
     HostedReplicas replicas;
     private SimWorld world;
 
     /** A disk in memory that denies access to some paths. */
-    static final class TestDisk implements Disk {
+    static final class TestDisk implements ConfiguredLogDirectory {
         final FaultyFileStore files = new FaultyFileStore();
         DiskTimer timer = new DiskTimer(() -> 0);
         final DirectoryId id;
@@ -138,7 +138,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         @Override
         public void link(String file, String secondName) throws IOException {
             if (files.exists(file) && !files.exists(secondName)) {
-                WholeFile.replace(files, secondName, WholeFile.read(files, file));
+                AtomicFileIo.replace(files, secondName, AtomicFileIo.read(files, file));
             }
         }
 
@@ -153,19 +153,19 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         SimThreads threads = new SimThreads(world, held::contains);
         EventLoop loop = threads.loop("metadata", world.clock());
         metadataLoop = loop;
-        LogStorages storages = LogStorages.open(SELF, List.of(first, second));
+        LockedLogDirectories storages = LockedLogDirectories.open(SELF, List.of(first, second));
         registry = new PartitionRegistry();
         followers = new ReplicationServer(() -> "cluster", registry);
-        hosts = new DirectoryHosts(loop, storages, fatal::add);
-        replicas = new HostedReplicas(this, loop, hosts, name -> Interceptor.none());
-        ReplicaHost.Setup setup = new ReplicaHost.Setup(
+        hosts = new LogDirectoryRegistry(loop, storages, fatal::add);
+        replicas = new HostedReplicas(this, loop, hosts, name -> StateMachineInterceptor.none());
+        DirectoryReplicaHost.Setup setup = new DirectoryReplicaHost.Setup(
                 threads.loops("partition", 1, world.clock()),
                 threads,
                 settings(() -> allowsJournal),
-                ReplicaHost.Cores.PLAIN);
-        for (LogStorage storage : storages.opened()) {
+                DirectoryReplicaHost.CoreFactory.PLAIN);
+        for (LockedLogDirectory storage : storages.opened()) {
 
-            Ports ports = new Ports(
+            ReplicaDependencies dependencies = new ReplicaDependencies(
                     followers,
                     new LeaderConnections(
                             loop,
@@ -177,21 +177,23 @@ final class HostFixture implements ControllerLink, ClusterProposals {
                     replicas.failuresOf(storage.directoryId()),
                     new DiskBudget(),
                     BrokerMetrics.NONE,
-                    new CoordinatorPort());
-            hosts.add(new DirectoryHosts.Host(
-                    storage, new ReplicaHost(storage.directory(), setup, registry, ports), ports.diskBudget()));
+                    new TransactionCoordinatorPort());
+            hosts.add(new LogDirectoryRegistry.Host(
+                    storage,
+                    new DirectoryReplicaHost(storage.directory(), setup, registry, dependencies),
+                    dependencies.diskBudget()));
         }
         replicas.recover(LogConfig.DEFAULTS);
-        hosts.onEach(storage -> storage.recordLetIn("cluster", BROKER_EPOCH));
+        hosts.onEach(storage -> storage.recordUnfenced("cluster", BROKER_EPOCH));
         pass(0);
     }
 
-    private static ReplicaHost.Settings settings(BooleanSupplier allowsJournal) {
-        return new ReplicaHost.Settings(
+    private static DirectoryReplicaHost.Settings settings(BooleanSupplier allowsJournal) {
+        return new DirectoryReplicaHost.Settings(
                 ReplicaSettings.DEFAULT.withReadsFromFollowers(),
                 2,
-                new RetentionPace(300_000, () -> true),
-                new JournalDriver.Use(new JournalConfig(1 << 20), allowsJournal));
+                new RetentionSchedule(300_000, () -> true),
+                new JournalDriver.Settings(new JournalConfig(1 << 20), allowsJournal));
     }
 
     void pass(long ms) {
@@ -200,7 +202,8 @@ final class HostFixture implements ControllerLink, ClusterProposals {
 
     void carryOut(MetadataCommand command) {
         long index = image.index() + 1;
-        image = image.apply(index, MetadataControl.decide(image, index, command).records());
+        image = image.apply(
+                index, MetadataCommandDispatcher.decide(image, index, command).records());
     }
 
     void releaseThreads() {
@@ -247,9 +250,9 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     }
 
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         submitted.add(command);
-        return CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer"));
+        return CompletableFuture.completedFuture(MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no answer"));
     }
 
     @Override
@@ -263,7 +266,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     }
 
     @Override
-    public void requestHandOver(PartitionId partition, ReplicaEffect.RequestHandOver request) {
+    public void requestLeadershipTransfer(PartitionId partition, ReplicaEffect.RequestLeadershipTransfer request) {
         requests.add(request.reason());
     }
 

@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.host.life.LifeEvent;
-import io.lograft.broker.host.life.ReplicaLife;
+import io.lograft.broker.host.life.ReplicaLifecycle;
+import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.io.Deletion;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
@@ -112,10 +112,10 @@ final class HostedReplicasTest {
 
     @Test
     void damageThatAMoveFindsCountsWhenTheReplicaStays() {
-        broker.replicas.on(OLD.name(), new LifeEvent.MoveBegan());
+        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.MoveBegan());
         broker.hosts.find(broker.first.id).orElseThrow().replicas().release(broker.running(OLD));
         damage(true);
-        broker.replicas.on(OLD.name(), new LifeEvent.MoveEnded());
+        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.MoveEnded());
         broker.pass(0);
         assertThat(broker.requests).containsExactly("orders-0 is damaged here");
     }
@@ -179,7 +179,7 @@ final class HostedReplicasTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFollowerSavesWhatAnUncleanLeaderLacksBeforeItDropsThat(boolean startsOver) throws IOException {
-        byte[] last = WholeFile.read(files, "orders-0/00000000000000000001.log");
+        byte[] last = AtomicFileIo.read(files, "orders-0/00000000000000000001.log");
         broker.configure(behindALeader(false, 1));
         broker.held.add("flush");
         long number = follow(0, startsOver);
@@ -187,13 +187,14 @@ final class HostedReplicasTest {
         assertThat(broker.running(OLD).log().logEndOffset()).isEqualTo(2);
 
         broker.releaseThreads();
-        broker.running(OLD).deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.IN_SYNC, 2));
+        broker.running(OLD)
+                .deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.IN_SYNC, 2));
         broker.running(OLD).deliver(new ReplicaEvent.FollowingReceived(1, 1, number + 1, 0, startsOver, 0, null, 0));
         broker.pass(0);
 
         assertThat(broker.running(OLD).log().logEndOffset()).isZero();
         files.crash(FaultyFileStore.Loss.ALL, 0);
-        assertThat(WholeFile.read(files, KEPT + "/00000000000000000001.log")).isEqualTo(last);
+        assertThat(AtomicFileIo.read(files, KEPT + "/00000000000000000001.log")).isEqualTo(last);
     }
 
     @Test
@@ -311,7 +312,7 @@ final class HostedReplicasTest {
     private long follow(long startOffset, boolean startsOver) {
         long number = new PartitionRegistry().firstFollowNumber(OLD.id());
         PartitionRuntime follower = broker.running(OLD);
-        follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.CATCH_UP, 1));
+        follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.CATCH_UP, 1));
         follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, startOffset, startsOver, 0, null, 0));
         return number;
     }
@@ -370,7 +371,7 @@ final class HostedReplicasTest {
         broker.remove(OLD);
 
         assertThat(files.exists("orders-0")).isFalse();
-        assertThat(broker.replicas.life(OLD.name())).isEmpty();
+        assertThat(broker.replicas.lifecycle(OLD.name())).isEmpty();
     }
 
     @ParameterizedTest
@@ -413,7 +414,7 @@ final class HostedReplicasTest {
         broker.first.isDenied = ".clean-shutdown"::equals;
         broker.start();
         broker.configure(OLD);
-        assertThat(broker.replicas.placesIn(ReplicaLife.State.OFFLINE)).hasSize(1);
+        assertThat(broker.replicas.locationsIn(ReplicaLifecycle.State.OFFLINE)).hasSize(1);
         assertThat(broker.fatal).isEmpty();
 
         broker.held.add("storage");
@@ -421,7 +422,7 @@ final class HostedReplicasTest {
         broker.pass(100);
         assertThat(broker.fatal).as("the mark comes first").isEmpty();
         broker.releaseThreads();
-        assertThat(broker.fatal).singleElement().isInstanceOf(LastDirectoryException.class);
+        assertThat(broker.fatal).singleElement().isInstanceOf(LastDirectoryFailedException.class);
         assertThatThrownBy(() -> LogDirectory.open(broker.second.open(), "boot"))
                 .hasMessageContaining("an fsync failed");
     }
@@ -460,7 +461,7 @@ final class HostedReplicasTest {
         broker.releaseThreads();
         assertThat(broker.registry.find(OTHER.id())).isEmpty();
         assertThat(files.exists("other-0")).isFalse();
-        assertThat(broker.replicas.life(OTHER.name())).isEmpty();
+        assertThat(broker.replicas.lifecycle(OTHER.name())).isEmpty();
     }
 
     @ParameterizedTest
@@ -492,7 +493,7 @@ final class HostedReplicasTest {
         assertThat(broker.submitted).hasSize(2).containsOnly(broker.submitted.getFirst());
 
         broker.remove(OTHER);
-        broker.pass(DirectoryRequests.UNANSWERED_MS);
+        broker.pass(DirectoryAssignmentSender.UNKNOWN_OUTCOME_EXPIRY_MS);
         broker.replicas.configure(OTHER, DirectoryId.UNASSIGNED);
         broker.pass(0);
         assertThat(broker.submitted.getLast()).isNotEqualTo(broker.submitted.getFirst());
@@ -567,7 +568,7 @@ final class HostedReplicasTest {
         broker.held.add("purge");
         broker.remove(OLD);
         broker.start();
-        assertThat(broker.replicas.life(OLD.name())).isEmpty();
+        assertThat(broker.replicas.lifecycle(OLD.name())).isEmpty();
         broker.releaseThreads();
         assertThat(awaitsPurge(OLD)).isFalse();
     }
@@ -613,7 +614,7 @@ final class HostedReplicasTest {
     @Test
     void aMoveThatIsAskedForAgainWhileItRunsIsNotRefused() {
         createInMetadata(OLD);
-        try (DirectoryMoves moves = new DirectoryMoves(
+        try (DirectoryMoveScheduler moves = new DirectoryMoveScheduler(
                 broker, broker.metadataLoop, broker.hosts, broker.replicas, copying -> {}, Long.MAX_VALUE)) {
             moves.move(OLD.name(), broker.second.id.toString());
             var repeated = moves.move(OLD.name(), broker.second.id.toString());
@@ -632,13 +633,14 @@ final class HostedReplicasTest {
         broker.configure(sealed(OLD));
         appendTwoSegments(broker.running(NEW).log());
         PartitionRuntime deleted = broker.registry.findHosted(OLD.id()).orElseThrow();
-        try (DirectoryMoves moves = new DirectoryMoves(
+        try (DirectoryMoveScheduler moves = new DirectoryMoveScheduler(
                 broker, broker.metadataLoop, broker.hosts, broker.replicas, Runnable::run, Long.MAX_VALUE)) {
             moves.move(OLD.name(), broker.second.id.toString());
             broker.pass(0);
 
             assertThat(deleted.isStopped()).isFalse();
-            assertThat(broker.replicas.life(NEW.name()).orElseThrow().state()).isEqualTo(ReplicaLife.State.RUNNING);
+            assertThat(broker.replicas.lifecycle(NEW.name()).orElseThrow().state())
+                    .isEqualTo(ReplicaLifecycle.State.RUNNING);
             assertThat(moves.list()).singleElement().asString().contains("does not run here now");
         }
     }
@@ -750,7 +752,8 @@ final class HostedReplicasTest {
 
     @Test
     void aCopyKeepsItsLogStartAlthoughAnotherTopicHasTakenItsName() throws IOException {
-        ReplicaHost host = broker.hosts.find(broker.first.id).orElseThrow().replicas();
+        DirectoryReplicaHost host =
+                broker.hosts.find(broker.first.id).orElseThrow().replicas();
         host.recordCopy(OLD.id(), OLD.name(), new LogDirectory.Checkpoint(new LogDirectory.RecoveryPoint(2, 0), 2, 1));
         broker.stop();
         files.rename("orders-0", "orders-0." + OLD.id().topic() + "-future");
@@ -792,7 +795,7 @@ final class HostedReplicasTest {
     @Test
     void aStopIsCleanOnlyOnceTheLogThatAMoveReleasesIsClosed() {
         broker.held.add("partition-0");
-        broker.replicas.on(OLD.name(), new LifeEvent.MoveBegan());
+        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.MoveBegan());
         broker.hosts.find(broker.first.id).orElseThrow().replicas().release(broker.running(OLD));
         assertThat(broker.stop()).isNotDone();
         broker.remove(OLD);
@@ -816,11 +819,11 @@ final class HostedReplicasTest {
     void logsAreOpenedSeveralAtATime() throws IOException {
         broker.configure(OTHER);
         List<Runnable> openings = new ArrayList<>();
-        CompletableFuture<FoundLogs> found = FoundLogs.recover(
+        CompletableFuture<RecoveredLogs> found = RecoveredLogs.recover(
                 LogDirectory.open(files.copy(), "boot"),
                 LogConfig.DEFAULTS,
                 Clock.SYSTEM,
-                new LogRounds.Round("opened", "here", openings::add));
+                new ParallelLogTaskRunner.Round("opened", "here", openings::add));
         assertThat(openings).hasSize(2);
         openings.forEach(Runnable::run);
         assertThat(found.resultNow().logs()).hasSize(2);
@@ -849,7 +852,7 @@ final class HostedReplicasTest {
     }
 
     private void damage(boolean canBeSpared) {
-        broker.replicas.on(OLD.name(), new LifeEvent.Damaged(OLD.id(), "bits flipped", true, canBeSpared));
+        broker.replicas.on(OLD.name(), new ReplicaLifecycleEvent.Damaged(OLD.id(), "bits flipped", true, canBeSpared));
         broker.pass(0);
     }
 
@@ -888,7 +891,7 @@ final class HostedReplicasTest {
 
     private static void deleteFirstSegment(PartitionLog log) throws IOException {
         assertThat(log.advanceLogStart(1)).isTrue();
-        for (Deletion segment : log.takeDiscarded()) {
+        for (FileDeletionTask segment : log.takeDiscarded()) {
             segment.run();
         }
     }

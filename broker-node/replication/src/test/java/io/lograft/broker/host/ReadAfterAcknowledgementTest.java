@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchBuilder;
@@ -30,7 +30,7 @@ final class ReadAfterAcknowledgementTest {
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
         List<Long> readableEnds = new ArrayList<>();
 
-        partition.produce(new ProduceWork(
+        partition.produce(new ProduceBatchRequest(
                 batch,
                 BatchHeader.read(batch, 0),
                 RequiredAcks.ALL,

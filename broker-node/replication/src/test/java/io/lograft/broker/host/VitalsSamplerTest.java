@@ -7,8 +7,8 @@ import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transport.PeerChannels;
-import io.lograft.broker.vitals.LinkWatch;
-import io.lograft.broker.vitals.VitalsSampler;
+import io.lograft.broker.vitals.BrokerHealthSampler;
+import io.lograft.broker.vitals.PeerReachabilityMonitor;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
 import java.util.HashSet;
@@ -23,18 +23,19 @@ final class VitalsSamplerTest {
     private final SimWorld world = new SimWorld(1, false);
     private final Set<String> held = new HashSet<>();
     private final HostFixture.TestDisk disk = new HostFixture.TestDisk(1);
-    private VitalsSampler sampler;
+    private BrokerHealthSampler sampler;
 
     @BeforeEach
     void start() throws IOException {
         disk.timer = new DiskTimer(world::nowMs);
         SimThreads threads = new SimThreads(world, held::contains);
         EventLoop loop = threads.loop("metadata", world.clock());
-        LinkWatch links = new LinkWatch(loop, new PeerChannels(null, peer -> Optional.empty()));
+        PeerReachabilityMonitor links =
+                new PeerReachabilityMonitor(loop, new PeerChannels(null, peer -> Optional.empty()));
         links.watch(Set.of(new BrokerId(2)));
-        sampler = new VitalsSampler(
+        sampler = new BrokerHealthSampler(
                 loop,
-                LogStorages.open(HostFixture.SELF, List.of(disk)),
+                LockedLogDirectories.open(HostFixture.SELF, List.of(disk)),
                 List.of(threads.loop("first", world.clock()), threads.loop("second", world.clock())),
                 links);
         sampler.start();

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.gateway.FakeCall;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.StreamKind;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -61,7 +61,7 @@ final class WaitingForDiskTest {
         long number = new PartitionRegistry().firstFollowNumber(WAITING.id());
         List<Long> endsAtRelease = new ArrayList<>();
 
-        partition.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, StreamKind.IN_SYNC, 1));
+        partition.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, 1));
         broker.registry.deliver(
                 WAITING.id(),
                 new ReplicaEvent.FollowingReceived(1, 10, number, 2, false, 2, null, 0),
@@ -112,12 +112,12 @@ final class WaitingForDiskTest {
 
         broker.configure(DiskTroubleTest.ledBy(OTHER, 10));
         broker.pass(300);
-        List<FetchVerdict> verdicts = new ArrayList<>();
-        partition.queries().judgeEnd(-1, verdicts::add);
+        List<FetchDecision> verdicts = new ArrayList<>();
+        partition.queries().checkEndOffset(-1, verdicts::add);
         send(WAITING);
 
         assertThat(partition.view().isLeader()).isFalse();
-        assertThat(verdicts).singleElement().isInstanceOf(FetchVerdict.Refused.class);
+        assertThat(verdicts).singleElement().isInstanceOf(FetchDecision.Refused.class);
         assertThat(outcomes)
                 .map(outcome -> ((ProduceOutcome.Refused) outcome).code())
                 .containsExactly(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER);
@@ -179,8 +179,8 @@ final class WaitingForDiskTest {
     }
 
     private void follow(long number) {
-        partition.deliver(
-                new ReplicaEvent.FollowReceived(OTHER, 8, 1, StreamKind.CATCH_UP, 0, number, 0, 0, List.of(), 0));
+        partition.deliver(new ReplicaEvent.FollowReceived(
+                OTHER, 8, 1, ReplicationStreamKind.CATCH_UP, 0, number, 0, 0, List.of(), 0));
         broker.pass(0);
     }
 
@@ -194,7 +194,7 @@ final class WaitingForDiskTest {
     private boolean send(ReplicaSpec spec) {
         ByteBuffer batch = DiskTroubleTest.batch(1_000);
         boolean isTaken = broker.running(spec)
-                .produce(new ProduceWork(
+                .produce(new ProduceBatchRequest(
                         batch,
                         BatchHeader.read(batch, 0),
                         RequiredAcks.ALL,

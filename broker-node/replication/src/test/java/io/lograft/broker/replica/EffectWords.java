@@ -10,8 +10,8 @@ final class EffectWords {
     private EffectWords() {}
 
     /** The id of a stream in a script. Its last digit gives its kind. */
-    static long stream(int peer, StreamKind kind) {
-        return peer * 10L + (kind == StreamKind.IN_SYNC ? 0 : 1);
+    static long stream(int peer, ReplicationStreamKind kind) {
+        return peer * 10L + (kind == ReplicationStreamKind.IN_SYNC ? 0 : 1);
     }
 
     static String of(ReplicaEffect effect) {
@@ -33,7 +33,7 @@ final class EffectWords {
                         + proposal.members().stream()
                                 .map(member -> " " + member.id())
                                 .collect(Collectors.joining());
-            case ReplicaEffect.RequestHandOver request ->
+            case ReplicaEffect.RequestLeadershipTransfer request ->
                 "controller <- hand epoch " + request.leaderEpoch() + " over: " + request.reason();
             case ReplicaEffect.FailReplica failure -> "STOPS: " + failure.reason();
             default -> effect.toString();

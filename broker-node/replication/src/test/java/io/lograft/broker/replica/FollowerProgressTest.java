@@ -62,7 +62,8 @@ class FollowerProgressTest {
 
     private void follow(long number) {
         follower.follow(
-                new ReplicaEvent.FollowReceived(ID, 1, 20, StreamKind.IN_SYNC, 1, number, 0, 5, List.of(), 0),
+                new ReplicaEvent.FollowReceived(
+                        ID, 1, 20, ReplicationStreamKind.IN_SYNC, 1, number, 0, 5, List.of(), 0),
                 5,
                 new FollowerProgress.CompactionBounds(0, 0));
     }

@@ -48,7 +48,7 @@ class FollowerRoleTest {
                 records == 0 ? null : source.read(from, 1_000));
     }
 
-    private static void open(ReplicaFixture f, int leader, StreamKind kind, long stream) {
+    private static void open(ReplicaFixture f, int leader, ReplicationStreamKind kind, long stream) {
         f.turn(new ReplicaEvent.LeaderStreamOpened(broker(leader), kind, stream));
     }
 
@@ -61,7 +61,7 @@ class FollowerRoleTest {
         SimLog log = withoutProducers();
         ReplicaFixture f = new ReplicaFixture(log, 10);
         f.metadata(f.configuration(2, 3, 3, 2, 3));
-        open(f, 2, StreamKind.CATCH_UP, STREAM);
+        open(f, 2, ReplicationStreamKind.CATCH_UP, STREAM);
         assertThat(f.only(ReplicaEffect.SendFollow.class))
                 .isEqualTo(new ReplicaEffect.SendFollow(broker(2), STREAM, 3, 1, 0, 0, List.of(), 0));
         f.effects.clear();
@@ -76,7 +76,7 @@ class FollowerRoleTest {
         SimLog log = withoutProducers();
         ReplicaFixture f = new ReplicaFixture(log, 10);
         f.metadata(f.configuration(2, 3, 3, 2, 3));
-        open(f, 2, StreamKind.CATCH_UP, STREAM);
+        open(f, 2, ReplicationStreamKind.CATCH_UP, STREAM);
         f.metadata(f.configuration(2, 3, 4, 1, 2, 3));
         f.effects.clear();
         f.turn(accepted(3, 1, 0, 20));
@@ -91,7 +91,7 @@ class FollowerRoleTest {
         log.loseProducers();
         ReplicaFixture f = new ReplicaFixture(log, 4);
         f.metadata(f.configuration(2, 3, 3, 2, 3));
-        open(f, 2, StreamKind.CATCH_UP, STREAM);
+        open(f, 2, ReplicationStreamKind.CATCH_UP, STREAM);
         assertThat(f.only(ReplicaEffect.SendFollow.class).logEndOffset()).isEqualTo(10);
     }
 
@@ -101,7 +101,7 @@ class FollowerRoleTest {
         log.loseProducers();
         ReplicaFixture f = new ReplicaFixture(log, 4);
         f.metadata(f.configuration(2, 3, 3, 1, 2, 3));
-        open(f, 2, StreamKind.IN_SYNC, STREAM);
+        open(f, 2, ReplicationStreamKind.IN_SYNC, STREAM);
         assertThat(f.only(ReplicaEffect.SendFollow.class).logEndOffset()).isEqualTo(10);
     }
 

@@ -205,10 +205,10 @@ class IsrPolicyTest {
         ReplicaFixture f = new ReplicaFixture();
         f.metadata(f.configuration(1, 1, 1, Set.of(1), Set.of(2)));
         f.tickAt(f.nowMs + 5_000);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(1);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(1);
         f.tickAt(f.nowMs + 5_000);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(2);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(2);
         f.tickAt(f.nowMs + 5_000);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(2);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(2);
     }
 }

@@ -43,7 +43,7 @@ class LeaderLogStartTest {
         ReplicaFixture f = withTenCommitted();
         delete(f, 7, 4);
         assertThat(f.log.logStartOffset()).as("nobody reads it from now on").isEqualTo(4);
-        assertThat(f.replica.judgeFetch(3, -1, -1)).isInstanceOf(FetchVerdict.Refused.class);
+        assertThat(f.replica.checkFetch(3, -1, -1)).isInstanceOf(FetchDecision.Refused.class);
         assertThat(answer(f, 7)).isNull();
         f.ackStart(2, 1, 10, 4);
         f.ackStart(3, 1, 10, 4);
@@ -165,7 +165,7 @@ class LeaderLogStartTest {
     void aNewLeaderTakesOverTheStartThatOthersHeardOf() {
         ReplicaFixture f = withTenCommitted();
         f.turn(new ReplicaEvent.FollowReceived(
-                broker(2), 102, 20, StreamKind.IN_SYNC, 1, 2, 6, 10, List.of(new EpochStart(1, 6)), 0));
+                broker(2), 102, 20, ReplicationStreamKind.IN_SYNC, 1, 2, 6, 10, List.of(new EpochStart(1, 6)), 0));
         assertThat(f.log.logStartOffset()).isEqualTo(6);
     }
 }

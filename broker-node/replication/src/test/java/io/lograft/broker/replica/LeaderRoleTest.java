@@ -102,7 +102,8 @@ class LeaderRoleTest {
     @Test
     void aFollowerOfAFormerLifeIsRefused() {
         ReplicaFixture f = new ReplicaFixture().leading();
-        f.turn(new ReplicaEvent.FollowReceived(broker(2), 99, 20, StreamKind.IN_SYNC, 1, 1, 0, 0, List.of(), 0));
+        f.turn(new ReplicaEvent.FollowReceived(
+                broker(2), 99, 20, ReplicationStreamKind.IN_SYNC, 1, 1, 0, 0, List.of(), 0));
         assertThat(f.only(ReplicaEffect.RefuseFollow.class).code()).isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
     }
 
@@ -111,9 +112,10 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture().leading();
         f.produce(1, RequiredAcks.LEADER);
         f.tickAt(f.nowMs + 4_999);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).isEmpty();
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).isEmpty();
         f.tickAt(f.nowMs + 1);
-        assertThat(f.only(ReplicaEffect.RequestHandOver.class).reason()).contains("flushed offset is stuck");
+        assertThat(f.only(ReplicaEffect.RequestLeadershipTransfer.class).reason())
+                .contains("flushed offset is stuck");
     }
 
     /** Two that pass leadership to and fro help nobody while the third is away. */
@@ -122,13 +124,14 @@ class LeaderRoleTest {
         ReplicaFixture f = new ReplicaFixture();
         f.metadata(ReplicaFixture.away(3, f.configuration(1, 1, 1, 1, 2), 3));
         f.tickAt(f.nowMs + 60_000);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).isEmpty();
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).isEmpty();
         // It is back, but does not get in sync with this leader.
         f.metadata(ReplicaFixture.away(0, f.configuration(1, 1, 2, 1, 2), 3));
         f.tickAt(f.nowMs + 4_999);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).isEmpty();
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).isEmpty();
         f.tickAt(f.nowMs + 1);
-        assertThat(f.only(ReplicaEffect.RequestHandOver.class).reason()).contains("below the minimum");
+        assertThat(f.only(ReplicaEffect.RequestLeadershipTransfer.class).reason())
+                .contains("below the minimum");
     }
 
     @Test
@@ -139,12 +142,12 @@ class LeaderRoleTest {
             f.tickAt(f.nowMs + 5_000);
             f.metadata(f.configuration(2, epoch + 1, epoch + 1, Set.of(2), Set.of(1)));
         }
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(2);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(2);
         f.metadata(f.configuration(1, 5, 5, Set.of(1), Set.of(2)));
         f.tickAt(f.nowMs + 9_999);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(2);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(2);
         f.tickAt(f.nowMs + 1);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(3);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(3);
     }
 
     @Test
@@ -153,13 +156,13 @@ class LeaderRoleTest {
         f.metadata(f.configuration(1, 1, 1, Set.of(1), Set.of(2)));
         f.tickAt(f.nowMs + 5_000);
         f.tickAt(f.nowMs + 5_000);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(2);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(2);
         f.metadata(f.configuration(1, 1, 2, 1, 2));
         f.tickAt(f.nowMs + 60_000);
         f.metadata(f.configuration(1, 1, 3, Set.of(1), Set.of(2)));
         f.tickAt(f.nowMs + 5_000);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(3);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(3);
         f.tickAt(f.nowMs + 5_000);
-        assertThat(f.seen(ReplicaEffect.RequestHandOver.class)).hasSize(4);
+        assertThat(f.seen(ReplicaEffect.RequestLeadershipTransfer.class)).hasSize(4);
     }
 }

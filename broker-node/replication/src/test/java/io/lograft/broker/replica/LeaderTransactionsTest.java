@@ -1,12 +1,12 @@
 package io.lograft.broker.replica;
 
-import static io.lograft.broker.participant.TransactionFlow.CLASSIC;
-import static io.lograft.broker.participant.TransactionFlow.V2;
+import static io.lograft.broker.participant.TransactionProtocolVersion.CLASSIC;
+import static io.lograft.broker.participant.TransactionProtocolVersion.V2;
 import static io.lograft.record.TransactionMarker.Outcome.ABORT;
 import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionReply.Admitted;
 import io.lograft.broker.participant.TransactionReply.Refused;
@@ -34,7 +34,7 @@ final class LeaderTransactionsTest {
 
     @Test
     void parkedBytesAreBoundedAndComeFreeAgain() {
-        leader.batchBytes = (int) (ParkedBatches.BYTES_MAX / 2);
+        leader.batchBytes = (int) (ParkedTransactionalBatches.BYTES_MAX / 2);
         leader.records(0, 0, V2);
         leader.records(0, 1, V2);
         assertThat(leader.code(leader.records(0, 2, V2))).isEqualTo(ErrorCode.BUSY);
@@ -46,7 +46,7 @@ final class LeaderTransactionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aBatchWhoseAdmissionIsOvertakenByItsMarkerIsRefused(TransactionFlow flow) {
+    void aBatchWhoseAdmissionIsOvertakenByItsMarkerIsRefused(TransactionProtocolVersion flow) {
         long late = leader.records(0, 0, flow);
         leader.marker(0, flow, 1, ABORT);
         leader.answer(new Admitted(1));
@@ -179,7 +179,7 @@ final class LeaderTransactionsTest {
         leader.open(0, CLASSIC, 1);
         leader.pass(LeaderTransactions.REVIEW_MS);
         leader.pass(LeaderTransactions.REVIEW_MS);
-        ReplicaEffect.Ask slow = leader.questions.removeFirst();
+        ReplicaEffect.CoordinatorRequest slow = leader.questions.removeFirst();
         leader.marker(0, CLASSIC, 1, COMMIT);
         leader.records(0, 1, CLASSIC);
         leader.answer(new Admitted(2));

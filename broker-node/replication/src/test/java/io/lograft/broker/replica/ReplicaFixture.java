@@ -128,7 +128,7 @@ final class ReplicaFixture {
     /** Follows broker 2 in epoch 1 as member of the set, accepted with Follow number 1 and nothing truncated. */
     ReplicaFixture following() {
         metadata(configuration(2, 1, 1, 1, 2, 3));
-        turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.IN_SYNC, 7));
+        turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.IN_SYNC, 7));
         turn(new ReplicaEvent.FollowingReceived(7, 1, 1, log.logEndOffset(), false, 0, null, 0));
         effects.clear();
         return this;
@@ -238,7 +238,7 @@ final class ReplicaFixture {
                 broker(follower),
                 100 + follower,
                 follower * 10L,
-                StreamKind.IN_SYNC,
+                ReplicationStreamKind.IN_SYNC,
                 replica.configuration().orElseThrow().leaderEpoch(),
                 number,
                 0,

@@ -31,7 +31,8 @@ class ReplicaInvariantsTest {
         assertThat(f.only(ReplicaEffect.FailReplica.class).reason())
                 .isEqualTo("a follower was sent more than the log has: 3 is greater than 1");
         assertThat(f.seen(ReplicaEffect.AppendTo.class)).noneMatch(push -> push.fromOffset() == 3);
-        assertThat(f.only(ReplicaEffect.RequestHandOver.class).leaderEpoch()).isEqualTo(1);
+        assertThat(f.only(ReplicaEffect.RequestLeadershipTransfer.class).leaderEpoch())
+                .isEqualTo(1);
         assertThat(f.replica.isLeader()).isFalse();
         assertThat(f.outcome(f.produce(1, RequiredAcks.LEADER)))
                 .isInstanceOfSatisfying(
@@ -45,12 +46,12 @@ class ReplicaInvariantsTest {
         log.append(SimBatch.fromClient(-1, -1, -1, 5, "a"), 1);
         ReplicaInvariants invariants = new ReplicaInvariants(log, new HighWatermark(5));
 
-        assertThatThrownBy(() -> invariants.led(0, f.configuration(1, 1, 1, 1, 2, 3)))
+        assertThatThrownBy(() -> invariants.checkHighWatermark(0, f.configuration(1, 1, 1, 1, 2, 3)))
                 .isInstanceOf(BrokenInvariantException.class)
                 .hasMessage("the leader commits more than it holds: 5 is greater than 0");
 
         log.flushedTo(5);
-        assertThatThrownBy(() -> invariants.led(0, f.configuration(1, 1, 1, 1)))
+        assertThatThrownBy(() -> invariants.checkHighWatermark(0, f.configuration(1, 1, 1, 1)))
                 .hasMessage("a commit needs more in-sync replicas: 2 is greater than 1");
     }
 
@@ -59,11 +60,12 @@ class ReplicaInvariantsTest {
         ReplicaInvariants invariants = new ReplicaInvariants(f.log, new HighWatermark(5));
         PartitionConfiguration follows = f.configuration(2, 1, 1, 1, 2, 3);
 
-        assertThatThrownBy(() -> invariants.decided(new ReplicaEffect.TruncateTo(4), follows))
+        assertThatThrownBy(() -> invariants.checkEffect(new ReplicaEffect.TruncateTo(4), follows))
                 .hasMessage("the high watermark is above a truncation: 5 is greater than 4");
-        assertThatThrownBy(() -> invariants.decided(new ReplicaEffect.AdvanceLogStart(6), follows))
+        assertThatThrownBy(() -> invariants.checkEffect(new ReplicaEffect.AdvanceLogStart(6), follows))
                 .hasMessage("the log start passes the high watermark: 6 is greater than 5");
-        assertThatThrownBy(() -> invariants.decided(new ReplicaEffect.TruncateTo(5), f.configuration(1, 1, 1, 1, 2)))
+        assertThatThrownBy(
+                        () -> invariants.checkEffect(new ReplicaEffect.TruncateTo(5), f.configuration(1, 1, 1, 1, 2)))
                 .hasMessage("the leader truncates its log");
     }
 }

@@ -184,8 +184,8 @@ final class ReplicaScript {
         f.turn(new ReplicaEvent.FollowReceived(
                 broker(follower),
                 known().member(broker(follower)).orElseThrow().brokerEpoch(),
-                EffectWords.stream(follower, StreamKind.IN_SYNC),
-                StreamKind.IN_SYNC,
+                EffectWords.stream(follower, ReplicationStreamKind.IN_SYNC),
+                ReplicationStreamKind.IN_SYNC,
                 words.numberOr(2, known().leaderEpoch()),
                 number,
                 /* logStartOffset= */ 0,
@@ -198,7 +198,7 @@ final class ReplicaScript {
         int follower = words.number(1);
         f.turn(new ReplicaEvent.FollowerAcked(
                 broker(follower),
-                EffectWords.stream(follower, StreamKind.IN_SYNC),
+                EffectWords.stream(follower, ReplicationStreamKind.IN_SYNC),
                 known().leaderEpoch(),
                 words.has(4) ? words.number(4) : follows.get(follower),
                 words.number(2),
@@ -210,13 +210,13 @@ final class ReplicaScript {
     // ---- what a follower hears
 
     private void open(Words words) {
-        StreamKind kind = words.constant(1, StreamKind.class);
+        ReplicationStreamKind kind = words.constant(1, ReplicationStreamKind.class);
         f.turn(new ReplicaEvent.LeaderStreamOpened(
                 broker(words.number(2)), kind, EffectWords.stream(words.number(2), kind)));
     }
 
     private void breakStream(Words words) {
-        StreamKind kind = words.constant(1, StreamKind.class);
+        ReplicationStreamKind kind = words.constant(1, ReplicationStreamKind.class);
         f.turn(new ReplicaEvent.LeaderStreamClosed(
                 broker(words.number(2)), kind, EffectWords.stream(words.number(2), kind)));
     }
@@ -259,7 +259,7 @@ final class ReplicaScript {
 
     /** A follower tells its leader's messages apart by their Follow, not by their stream. */
     private long leaderStream() {
-        return EffectWords.stream(known().leader().orElseThrow().value(), StreamKind.IN_SYNC);
+        return EffectWords.stream(known().leader().orElseThrow().value(), ReplicationStreamKind.IN_SYNC);
     }
 
     /** The values in a sentence, counted from 1. */

@@ -119,7 +119,7 @@ final class TombstonesGoneTest {
     private static ReplicaFixture inSyncAndAskedToStartOver(long highWatermark, long tombstonesGoneBelow) {
         ReplicaFixture f = new ReplicaFixture(log(0), 6);
         f.metadata(f.configuration(2, 2, 2, 1, 2, 3));
-        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.IN_SYNC, STREAM));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.IN_SYNC, STREAM));
         f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, highWatermark, null, tombstonesGoneBelow));
         return f;
     }
@@ -128,21 +128,21 @@ final class TombstonesGoneTest {
     void aFollowerThatStartedOverRemembersWhatItsLogLacks() {
         ReplicaFixture f = new ReplicaFixture(log(0), 6);
         f.metadata(f.configuration(2, 2, 2, Set.of(2, 3), Set.of()));
-        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.CATCH_UP, STREAM));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
         assertThat(f.only(ReplicaEffect.SendFollow.class).refilledBelow()).isZero();
         f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, 9, null, 8));
         assertThat(f.only(ReplicaEffect.StartOverAt.class)).isEqualTo(new ReplicaEffect.StartOverAt(0, null, 8));
 
         // Interrupted, it says so, and goes on from another leader that lacks less.
         f.metadata(f.configuration(3, 3, 3, Set.of(2, 3), Set.of()));
-        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(3), StreamKind.CATCH_UP, STREAM + 1));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(3), ReplicationStreamKind.CATCH_UP, STREAM + 1));
         ReplicaEffect.SendFollow follow = f.seen(ReplicaEffect.SendFollow.class).getLast();
         assertThat(follow.refilledBelow()).isEqualTo(8);
         f.turn(new ReplicaEvent.FollowingReceived(STREAM + 1, 3, follow.number(), 0, false, 9, null, 5));
 
         // What comes from there may be what tombstones deleted that the first one lacked.
         f.metadata(f.configuration(2, 4, 4, Set.of(2, 3), Set.of()));
-        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.CATCH_UP, STREAM + 2));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM + 2));
         assertThat(f.seen(ReplicaEffect.SendFollow.class).getLast().refilledBelow())
                 .isEqualTo(5);
     }
@@ -172,12 +172,12 @@ final class TombstonesGoneTest {
         SimLog log = log(0);
         ReplicaFixture f = new ReplicaFixture(log, 6);
         f.metadata(f.configuration(2, 2, 2, Set.of(2, 3), Set.of()));
-        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.CATCH_UP, STREAM));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
         f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, 9, null, 8));
         log.openTransactionAt(0);
 
         f.metadata(f.configuration(3, 3, 3, Set.of(2, 3), Set.of()));
-        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(3), StreamKind.CATCH_UP, STREAM + 1));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(3), ReplicationStreamKind.CATCH_UP, STREAM + 1));
         assertThat(f.seen(ReplicaEffect.SendFollow.class).getLast().refilledBelow())
                 .isZero();
     }
@@ -197,7 +197,7 @@ final class TombstonesGoneTest {
         log.append(SimBatch.fromClient(-1, -1, -1, 5, "merged"), 1);
         ReplicaFixture f = new ReplicaFixture(log, 15);
         f.metadata(ReplicaFixture.withLastUnclean(f.configuration(2, 2, 2, Set.of(2), Set.of()), 2));
-        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.CATCH_UP, STREAM));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), ReplicationStreamKind.CATCH_UP, STREAM));
 
         f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 12, false, 12, null, 0));
 

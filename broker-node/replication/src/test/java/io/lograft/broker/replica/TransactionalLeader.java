@@ -7,12 +7,12 @@ import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.participant.TransactionalWrite;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -35,7 +35,7 @@ final class TransactionalLeader {
     /** Each batch as "epoch:sequence", and each marker as "OUTCOME number". */
     final List<String> log = new ArrayList<>();
 
-    final List<ReplicaEffect.Ask> questions = new ArrayList<>();
+    final List<ReplicaEffect.CoordinatorRequest> questions = new ArrayList<>();
     String transactionalId = "payments";
     int batchBytes = 100;
     boolean isFlushing = true;
@@ -43,7 +43,7 @@ final class TransactionalLeader {
 
     private final ProducerStates producers = ProducerStates.of(List.of());
     private final PartitionReplica replica = new PartitionReplica(new Port(), ReplicaSettings.DEFAULT, 0, 1);
-    private final Driver<ReplicaEvent, ReplicaEffect> driver;
+    private final StateMachineDriver<ReplicaEvent, ReplicaEffect> driver;
     private final Map<Long, ReplicaEvent.Produced> requests = new HashMap<>();
     private final Map<Long, ErrorCode> codes = new HashMap<>();
     private long nowMs = 1_000;
@@ -51,7 +51,7 @@ final class TransactionalLeader {
     private int leaderEpoch;
 
     TransactionalLeader() {
-        driver = new Driver<>(replica::on, this::execute, () -> nowMs, Interceptor.none());
+        driver = new StateMachineDriver<>(replica::on, this::execute, () -> nowMs, StateMachineInterceptor.none());
         leadAgain();
     }
 
@@ -64,36 +64,36 @@ final class TransactionalLeader {
     }
 
     /** Sends a batch of one record, and returns the request's id. */
-    long records(int epoch, int sequence, TransactionFlow flow) {
+    long records(int epoch, int sequence, TransactionProtocolVersion flow) {
         ReplicaEvent.Produced event = request(
                 header(0, epoch, sequence),
-                flow == TransactionFlow.V2 ? SentSequences.EPOCH_PER_TRANSACTION : SentSequences.NONE,
+                flow == TransactionProtocolVersion.V2 ? SentSequences.EPOCH_PER_TRANSACTION : SentSequences.NONE,
                 new TransactionalWrite.Records(transactionalId, flow));
         turn(event);
         return event.requestId();
     }
 
     /** Writes the first batch of a transaction. */
-    void open(int epoch, TransactionFlow flow, int number) {
+    void open(int epoch, TransactionProtocolVersion flow, int number) {
         records(epoch, 0, flow);
         answer(new TransactionReply.Admitted(number));
     }
 
-    long marker(int epoch, TransactionFlow flow, int number, Outcome outcome) {
+    long marker(int epoch, TransactionProtocolVersion flow, int number, Outcome outcome) {
         TransactionDecision decision = decision(epoch, flow, number, outcome);
         ReplicaEvent.Produced event = markerRequest(new TransactionalWrite.Marker(decision), decision);
         turn(event);
         return event.requestId();
     }
 
-    static TransactionDecision decision(int epoch, TransactionFlow flow, int number, Outcome outcome) {
-        short markerEpoch = (short) (flow == TransactionFlow.V2 ? epoch + 1 : epoch);
+    static TransactionDecision decision(int epoch, TransactionProtocolVersion flow, int number, Outcome outcome) {
+        short markerEpoch = (short) (flow == TransactionProtocolVersion.V2 ? epoch + 1 : epoch);
         return new TransactionDecision(new ProducerEpoch(PRODUCER_ID, (short) epoch), markerEpoch, number, outcome);
     }
 
     /** Answers the oldest question. */
     void answer(TransactionReply reply) {
-        turn(new ReplicaEvent.CoordinatorAnswered(questions.removeFirst(), reply));
+        turn(new ReplicaEvent.CoordinatorReplied(questions.removeFirst(), reply));
     }
 
     /** As the shell, it ticks only if the replica asked for that. */
@@ -155,7 +155,7 @@ final class TransactionalLeader {
                         .as("an earlier answer")
                         .isNull();
             }
-            case ReplicaEffect.Ask ask -> questions.add(ask);
+            case ReplicaEffect.CoordinatorRequest ask -> questions.add(ask);
             case ReplicaEffect.ResumeParked resume -> driver.on(new ReplicaEvent.ParkedDue(resume.producerId()));
             case ReplicaEffect.EndOrphan orphan ->
                 driver.on(markerRequest(orphan.end(), orphan.end().decision()));

@@ -2,9 +2,9 @@ package io.lograft.broker.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.service.policy.PolicyGuard;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -25,7 +25,7 @@ final class RemoteStorageGuardTest {
     private final RemoteStorageGuard guard = new RemoteStorageGuard(
             command -> {
                 submitted.add(command);
-                return CompletableFuture.completedFuture(CommandReply.OK);
+                return CompletableFuture.completedFuture(MetadataCommandReply.OK);
             },
             () -> CompletableFuture.completedFuture(withoutStore));
 
@@ -38,7 +38,7 @@ final class RemoteStorageGuardTest {
         assertThat(guard.submit(alter("true")).join().isOk()).isTrue();
 
         withoutStore.add(new BrokerId(2));
-        CommandReply refusal = guard.submit(alter("true")).join();
+        MetadataCommandReply refusal = guard.submit(alter("true")).join();
 
         assertThat(refusal.error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(refusal.message()).contains("broker 2 has no remote.storage.url");
@@ -49,11 +49,12 @@ final class RemoteStorageGuardTest {
     void theOtherTopicsOfARequestAreChanged() {
         withoutStore.add(new BrokerId(2));
 
-        CommandReply whole = guard.submit(new MetadataCommand.ChangeTopics(List.of(alter("true"), alter("false"))))
+        MetadataCommandReply whole = guard.submit(
+                        new MetadataCommand.ChangeTopics(List.of(alter("true"), alter("false"))))
                 .join();
 
-        assertThat(((CommandReply.Parts) whole.result()).replies())
-                .extracting(CommandReply::error)
+        assertThat(((MetadataCommandReply.Parts) whole.result()).replies())
+                .extracting(MetadataCommandReply::error)
                 .containsExactly(ErrorCode.INVALID_CONFIG, ErrorCode.NONE);
         assertThat(submitted).containsExactly(alter("false"));
     }
@@ -61,13 +62,13 @@ final class RemoteStorageGuardTest {
     /** Before metadata version 5 the quorum refuses the setting, which must therefore reach it. */
     @Test
     void aNewTopicGetsTheBrokersDefaultUnlessItHasItsOwn() {
-        TopicChanges changes = new TopicChanges(
+        TopicAdminService changes = new TopicAdminService(
                 guard,
                 TopicDefaults.STANDARD,
                 ClusterImage::empty,
                 Map.of(KEY, "true"),
                 SettingLimits.OnExcess.REFUSE,
-                PolicyGuard.unconfigured());
+                TopicPolicyGuard.unconfigured());
 
         assertThat(changes.stored(Map.of())).containsEntry(KEY, "true");
         assertThat(changes.stored(Map.of(KEY, ""))).containsEntry(KEY, "true");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,7 +38,7 @@ class SettingChangeTest {
     })
     void theQuorumGetsPlainValues(String key, String written, String plain) {
         assertThat(change(Map.of(key, written)).set()).containsExactly(Map.entry(key, plain));
-        assertThat(TopicRules.checkConfigs(new TreeMap<>(Map.of(key, plain)), MetadataVersion.LATEST))
+        assertThat(TopicNameAndConfigValidator.checkConfigs(new TreeMap<>(Map.of(key, plain)), MetadataVersion.LATEST))
                 .isEmpty();
     }
 
@@ -46,7 +46,7 @@ class SettingChangeTest {
     void beforeTheUpgradeReadOnlyIsLeftForTheQuorumToRefuse() {
         SettingChange change =
                 SettingChange.ofTopic(Map.of("read.only", "true"), List.of(), Feature.ACCESS_CONTROL.version());
-        assertThat(TopicRules.checkConfigs(change.set(), Feature.ACCESS_CONTROL.version()))
+        assertThat(TopicNameAndConfigValidator.checkConfigs(change.set(), Feature.ACCESS_CONTROL.version()))
                 .isPresent();
     }
 

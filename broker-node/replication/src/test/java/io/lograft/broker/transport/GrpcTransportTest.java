@@ -116,7 +116,7 @@ final class GrpcTransportTest {
                     .childHandler(new ChannelInitializer<>() {
                         @Override
                         protected void initChannel(Channel connection) {
-                            connection.pipeline().addLast(transport.detour(grpc), new Echo());
+                            connection.pipeline().addLast(transport.grpcDetector(grpc), new Echo());
                         }
                     })
                     .bind(InetAddress.getLoopbackAddress(), 0)

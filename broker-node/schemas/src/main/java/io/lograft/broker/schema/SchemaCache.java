@@ -1,8 +1,8 @@
 package io.lograft.broker.schema;
 
 import io.lograft.broker.schema.format.DecodeException;
-import io.lograft.broker.schema.format.PayloadSchema;
-import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
 final class SchemaCache {
     static final int SCHEMAS_MAX = 1000;
     static final int FAILURES_MAX = 20;
-    static final Duration FAILURE_MEMORY = Duration.ofSeconds(10);
+    static final Duration FAILURE_TTL = Duration.ofSeconds(10);
     private static final int CHARS_MAX = 8 << 20;
 
     private record Key(String subject, String id) {}
@@ -45,8 +45,8 @@ final class SchemaCache {
      * Keys have their own failure limit: binary keys often begin with a zero, and must not keep values from being
      * decoded.
      */
-    private final Map<RecordPart, Map<Key, DecodeException>> failures =
-            Map.of(RecordPart.KEY, new HashMap<>(), RecordPart.VALUE, new HashMap<>());
+    private final Map<KeyOrValue, Map<Key, DecodeException>> failures =
+            Map.of(KeyOrValue.KEY, new HashMap<>(), KeyOrValue.VALUE, new HashMap<>());
 
     private IOException outage;
     private long failedAtNs;
@@ -57,9 +57,9 @@ final class SchemaCache {
     }
 
     /** Throws DecodeException if the schema is missing or unusable, and another IOException if the registry fails. */
-    PayloadSchema find(String topic, RecordPart part, SchemaEnvelope envelope) throws IOException {
+    PayloadJsonRenderer find(String topic, KeyOrValue part, SchemaEnvelope envelope) throws IOException {
         Key key = new Key(part.subject(topic), envelope.schemaId());
-        Optional<PayloadSchema> known = cached(key);
+        Optional<PayloadJsonRenderer> known = cached(key);
         if (known.isPresent()) {
             return known.get();
         }
@@ -73,8 +73,9 @@ final class SchemaCache {
         }
     }
 
-    private PayloadSchema fetch(Key key, SchemaEnvelope envelope, Map<Key, DecodeException> failed) throws IOException {
-        if (clockNs.getAsLong() - failedAtNs >= FAILURE_MEMORY.toNanos()) {
+    private PayloadJsonRenderer fetch(Key key, SchemaEnvelope envelope, Map<Key, DecodeException> failed)
+            throws IOException {
+        if (clockNs.getAsLong() - failedAtNs >= FAILURE_TTL.toNanos()) {
             failures.values().forEach(Map::clear);
             outage = null;
         }
@@ -103,7 +104,7 @@ final class SchemaCache {
         }
     }
 
-    private synchronized Optional<PayloadSchema> cached(Key key) {
+    private synchronized Optional<PayloadJsonRenderer> cached(Key key) {
         return Optional.ofNullable(schemas.get(key)).map(SchemaLoader.Loaded::schema);
     }
 

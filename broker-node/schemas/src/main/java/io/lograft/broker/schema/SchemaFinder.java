@@ -20,11 +20,11 @@ public final class SchemaFinder {
     }
 
     public static SchemaFinder builtIn(SchemaAdmin schemas) {
-        return new SchemaFinder(new BuiltInLookup(schemas));
+        return new SchemaFinder(new BuiltInSchemaLookup(schemas));
     }
 
-    public static SchemaFinder of(SchemaRegistry other) {
-        return new SchemaFinder(new RestLookup(other));
+    public static SchemaFinder of(ExternalSchemaRegistry other) {
+        return new SchemaFinder(new RestSchemaLookup(other));
     }
 
     /** The subject tells the registry in which context to look. */
@@ -39,6 +39,6 @@ public final class SchemaFinder {
     private Optional<ParsedSchema> parsed(Optional<SchemaLookup.Found> found, String title) throws IOException {
         return found.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new SchemaLoader(lookup, System::nanoTime).whole(found.get(), title));
+                : Optional.of(new SchemaLoader(lookup, System::nanoTime).withAllReferences(found.get(), title));
     }
 }

@@ -2,12 +2,12 @@ package io.lograft.broker.schema;
 
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
-import io.lograft.broker.schema.format.PayloadSchema;
+import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
-import io.lograft.broker.schema.format.SchemaSource;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.model.SchemaReference;
 import io.lograft.model.SchemaVersion;
@@ -26,7 +26,7 @@ final class SchemaLoader {
     private static final Duration TIME_MAX = Duration.ofSeconds(15);
 
     /** A schema, and the size of the texts that it was parsed from. */
-    record Loaded(PayloadSchema schema, int chars) {}
+    record Loaded(PayloadJsonRenderer schema, int chars) {}
 
     private final SchemaLookup lookup;
     private final LongSupplier clockNs;
@@ -34,7 +34,7 @@ final class SchemaLoader {
     private final Set<String> seen = new HashSet<>();
 
     /** Each source comes after those that it refers to. */
-    private final List<SchemaSource> sources = new ArrayList<>();
+    private final List<NamedSchemaText> sources = new ArrayList<>();
 
     private int chars;
 
@@ -61,11 +61,12 @@ final class SchemaLoader {
     }
 
     ParsedSchema forEncoding(SchemaVersion version) throws IOException {
-        return whole(SchemaLookup.Found.under(version.subject(), version.definition()), "schema " + version.id());
+        return withAllReferences(
+                SchemaLookup.Found.under(version.subject(), version.definition()), "schema " + version.id());
     }
 
     /** Parses a schema with all its references, even for JSON Schema. */
-    ParsedSchema whole(SchemaLookup.Found found, String title) throws IOException {
+    ParsedSchema withAllReferences(SchemaLookup.Found found, String title) throws IOException {
         addReferences(found, title);
         try {
             return SchemaParser.ofStored(
@@ -102,7 +103,8 @@ final class SchemaLoader {
                     lookup.byVersion(subject, written.version()),
                     "version " + written.version() + " of subject '" + subject + "', which " + title + " refers to");
             addReferences(referred, title);
-            sources.add(new SchemaSource(written.name(), referred.definition().text()));
+            sources.add(
+                    new NamedSchemaText(written.name(), referred.definition().text()));
         }
     }
 

@@ -1,17 +1,17 @@
 package io.lograft.broker.api;
 
 import io.lograft.broker.api.admin.AdminServiceApi;
-import io.lograft.broker.api.deletion.RecordDeletions;
-import io.lograft.broker.api.leadership.AssignmentOperations;
+import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
 import io.lograft.broker.api.leadership.FencingHistory;
 import io.lograft.broker.api.leadership.LeadershipOperations;
+import io.lograft.broker.api.leadership.ReassignmentOperations;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.service.LeaderDeletions;
-import io.lograft.broker.service.PartitionChanges;
-import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.broker.service.RecordDeletionService;
+import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.TopicDefaults;
@@ -44,7 +44,7 @@ public final class AdminRequestFuzz {
         return new AdminServiceApi(
                 cluster,
                 cluster,
-                new TopicChanges(cluster, new TopicDefaults(4, 3, 2, FlushMode.OS), cluster::image),
+                new TopicAdminService(cluster, new TopicDefaults(4, 3, 2, FlushMode.OS), cluster::image),
                 new QuorumAdmin(
                         new QuorumReader(
                                 new Facts(cluster),
@@ -52,11 +52,11 @@ public final class AdminRequestFuzz {
                         broker -> CompletableFuture.completedFuture(Optional.empty()),
                         change -> CompletableFuture.completedFuture(ChangeVotersResponse.getDefaultInstance())),
                 new LeadershipOperations(
-                        cluster, cluster, new PartitionChanges(cluster, cluster), new FencingHistory()),
-                new AssignmentOperations(new PartitionChanges(cluster, cluster)),
-                new RecordDeletions(
+                        cluster, cluster, new PartitionAdminService(cluster, cluster), new FencingHistory()),
+                new ReassignmentOperations(new PartitionAdminService(cluster, cluster)),
+                new GrpcDeleteRecordsHandler(
                         cluster,
-                        new LeaderDeletions(
+                        new RecordDeletionService(
                                 cluster,
                                 new PartitionRegistry(),
                                 new NothingElse(),
@@ -64,7 +64,7 @@ public final class AdminRequestFuzz {
                         broker -> Optional.empty()));
     }
 
-    private record Facts(ClusterFixture cluster) implements QuorumReader.Facts {
+    private record Facts(ClusterFixture cluster) implements QuorumReader.LocalState {
         @Override
         public BrokerId self() {
             return cluster.self();

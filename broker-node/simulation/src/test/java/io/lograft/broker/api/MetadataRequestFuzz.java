@@ -1,14 +1,14 @@
 package io.lograft.broker.api;
 
-import io.lograft.broker.api.metadata.LogStates;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.api.metadata.MetadataWatches;
-import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.metadata.ReplicaLogStateCollector;
+import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedService;
-import io.lograft.broker.service.LocalReplicas;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,10 +30,10 @@ public final class MetadataRequestFuzz {
         ClusterFixture cluster = new ClusterFixture();
         cluster.topic("orders", 2);
         FuzzChecks.check(cluster.image().topic(FuzzedBroker.TOPIC).isPresent(), "a topic that the broker has a log of");
-        OffsetQueries offsets = new OffsetQueries(
-                new LocalReplicas(broker.registry(), new NothingElse()),
+        GrpcListOffsetsHandler offsets = new GrpcListOffsetsHandler(
+                new LocalReplicaDescriber(broker.registry(), new NothingElse()),
                 new NothingElse(),
-                new LeaderOffsets(
+                new LeaderOffsetLookup(
                         broker.registry(),
                         new NothingElse(),
                         () -> CompletableFuture.completedFuture(null),
@@ -42,6 +42,6 @@ public final class MetadataRequestFuzz {
                 cluster,
                 new MetadataWatches(cluster, broker.loop()),
                 offsets,
-                new LogStates(cluster.self(), offsets, other -> Optional.empty()));
+                new ReplicaLogStateCollector(cluster.self(), offsets, other -> Optional.empty()));
     }
 }

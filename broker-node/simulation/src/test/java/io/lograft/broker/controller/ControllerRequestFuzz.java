@@ -41,9 +41,9 @@ public final class ControllerRequestFuzz {
         ControllerRuntime runtime = new ControllerRuntime(
                 FuzzedMetadata.SELF,
                 loop,
-                ControllerSettings.of(LivenessSettings.of(9_000, 500), new LeaderReturnSettings(true, 5_000, 0)),
+                ControllerSettings.of(LivenessSettings.of(9_000, 500), new PreferredLeaderSettings(true, 5_000, 0)),
                 probe,
-                new HeartbeatBarrier(loop, Runnable::run),
+                new UnreadHeartbeatBarrier(loop, Runnable::run),
                 metadata::submit);
         runtime.onImage(metadata.image());
         runtime.becameController(1);
@@ -52,14 +52,14 @@ public final class ControllerRequestFuzz {
                 FuzzedMetadata.SELF,
                 loop,
                 runtime,
-                new Registrations(runtime, loop, probe, metadata::submit),
+                new BrokerSessionRegistrar(runtime, loop, probe, metadata::submit),
                 new Facts(new FuzzedQuorum(metadata)));
     }
 
-    private record Facts(FuzzedQuorum voting) implements ControllerServiceApi.NodeFacts {
+    private record Facts(FuzzedQuorum voting) implements ControllerServiceApi.NodeInfo {
         @Override
-        public BrokerFacts broker() {
-            return new BrokerFacts() {
+        public LocalBrokerInfo broker() {
+            return new LocalBrokerInfo() {
                 @Override
                 public CompletableFuture<Void> whenCaughtUp(long index) {
                     return CompletableFuture.completedFuture(null);

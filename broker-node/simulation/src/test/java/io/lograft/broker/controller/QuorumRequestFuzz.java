@@ -37,7 +37,7 @@ public final class QuorumRequestFuzz {
                         FuzzedMetadata.SELF,
                         loop.loop(),
                         new VoterChanges(FuzzedMetadata.SELF, loop.loop(), broker -> other, metadata::image),
-                        new VoterAnnouncer(loop.loop(), message -> {}),
+                        new VoterStatusAnnouncer(loop.loop(), message -> {}),
                         () -> Optional.of(quorum),
                         QuorumRequestFuzz::prepare);
                 FuzzedService calls = new FuzzedService(service.bindService(), loop::settle);
@@ -48,7 +48,7 @@ public final class QuorumRequestFuzz {
 
     /** The formation is remembered as text, and names the Raft group, so it has to be one. */
     private static CompletableFuture<Voter> prepare(List<Voter> formation) {
-        List<String> texts = VoterMessages.texts(formation);
+        List<String> texts = VoterSetCodec.texts(formation);
         FuzzChecks.check(QuorumFormation.parse(texts).equals(formation), "another formation is read from " + texts);
         FuzzChecks.check(
                 formation.stream().map(Voter::raftId).distinct().count() == formation.size(), "twins in " + texts);

@@ -1,7 +1,7 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.broker.dump.DumpOptions;
 import io.lograft.broker.dump.LogDump;
+import io.lograft.broker.dump.LogDumpOptions;
 import io.lograft.broker.log.io.DiskFault;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -42,8 +42,8 @@ public final class DumpFuzz {
             Path file = directory().toPath().resolve(name);
             Files.write(file, java.util.Arrays.copyOfRange(input, 1, input.length));
             FuzzChecks.withinMemory(input.length, 64L << 20, () -> {
-                run(new DumpOptions(file.toString(), true, 0, Long.MAX_VALUE, false, false, false));
-                run(new DumpOptions(file.toString(), false, 0, Long.MAX_VALUE, true, true, false));
+                run(new LogDumpOptions(file.toString(), true, 0, Long.MAX_VALUE, false, false, false));
+                run(new LogDumpOptions(file.toString(), false, 0, Long.MAX_VALUE, true, true, false));
             });
             Files.delete(file);
         } catch (IOException broken) {
@@ -63,13 +63,13 @@ public final class DumpFuzz {
         return directory;
     }
 
-    private static void run(DumpOptions options) {
+    private static void run(LogDumpOptions options) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, false, StandardCharsets.UTF_8);
         try {
             LogDump.run(options, out);
         } catch (IOException refused) {
-            FuzzChecks.check(!DiskFault.inWords(refused).isBlank(), "a refusal without a reason: " + refused);
+            FuzzChecks.check(!DiskFault.describe(refused).isBlank(), "a refusal without a reason: " + refused);
         }
     }
 }

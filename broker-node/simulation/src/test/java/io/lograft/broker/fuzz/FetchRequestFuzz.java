@@ -1,11 +1,11 @@
 package io.lograft.broker.fuzz;
 
 import io.lograft.broker.api.NothingElse;
-import io.lograft.broker.api.fetch.FetchBacklog;
+import io.lograft.broker.api.fetch.FetchSendBufferLimiter;
 import io.lograft.broker.api.fetch.FetchServiceApi;
-import io.lograft.broker.api.fetch.FetchSession;
+import io.lograft.broker.api.fetch.GrpcFetchSession;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.service.read.FetchBatchSource;
 
 /** What consumers send, from the bytes to the log of a leader and back. See {@link FuzzedService}. */
 public final class FetchRequestFuzz {
@@ -17,11 +17,11 @@ public final class FetchRequestFuzz {
         FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
             try (FuzzedBroker broker = new FuzzedBroker()) {
                 FetchServiceApi service = new FetchServiceApi(
-                        new FetchSession.Environment(
-                                broker.reader(new NothingElse(), ReadSource.LOCAL),
+                        new GrpcFetchSession.Environment(
+                                broker.reader(new NothingElse(), FetchBatchSource.LOCAL),
                                 new NothingElse(),
                                 BrokerMetrics.NONE,
-                                new FetchBacklog(1 << 30)),
+                                new FetchSendBufferLimiter(1 << 30)),
                         broker.loops());
                 new FuzzedService(service.bindService(), broker::settle).call(input);
             }

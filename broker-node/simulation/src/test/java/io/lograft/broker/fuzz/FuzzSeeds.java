@@ -2,7 +2,7 @@ package io.lograft.broker.fuzz;
 
 import com.google.protobuf.Message;
 import io.lograft.broker.kafka.KafkaRequestFuzz;
-import io.lograft.metadata.codec.CommandCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AddPartitionsRequest;
@@ -65,7 +65,7 @@ final class FuzzSeeds {
                 corpus,
                 "MetadataFuzz",
                 "form",
-                with(0, CommandCodec.toBytes(new MetadataCommand.FormCluster("cluster", 1))));
+                with(0, MetadataCommandCodec.toBytes(new MetadataCommand.FormCluster("cluster", 1))));
     }
 
     private static void files(Path corpus, byte[] index) throws IOException {

@@ -2,7 +2,7 @@ package io.lograft.broker.fuzz;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.dump.format.GroupDocuments;
+import io.lograft.broker.dump.format.GroupRecordDumpFormatter;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
 import java.util.Optional;
 
@@ -20,7 +20,7 @@ public final class GroupRecordFuzz {
         Optional<ByteString> given = input[0] < 0 ? Optional.empty() : Optional.of(value);
         FuzzChecks.withinMemory(input.length, 0, () -> {
             try {
-                GroupDocuments.group(GroupRecordCodec.decode(key, given));
+                GroupRecordDumpFormatter.group(GroupRecordCodec.decode(key, given));
             } catch (InvalidProtocolBufferException | IllegalArgumentException refused) {
                 // Whoever reads the group log takes both for a damaged record.
                 return;

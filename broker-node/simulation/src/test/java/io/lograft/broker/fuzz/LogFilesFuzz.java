@@ -1,7 +1,7 @@
 package io.lograft.broker.fuzz;
 
 import io.lograft.broker.log.LogDirectory;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -122,9 +122,9 @@ public final class LogFilesFuzz {
         long offset = log.logStartOffset();
         FuzzChecks.check(log.logEndOffset() <= BATCHES || offset > 0, "the log ends at " + log.logEndOffset());
         while (offset < log.logEndOffset()) {
-            LogRead read = log.read(offset, 100, Long.MAX_VALUE);
-            FuzzChecks.check(read instanceof LogRead.Batches, "a read at " + offset + " gives " + read);
-            long next = ((LogRead.Batches) read).nextOffset();
+            LogReadResult read = log.read(offset, 100, Long.MAX_VALUE);
+            FuzzChecks.check(read instanceof LogReadResult.Batches, "a read at " + offset + " gives " + read);
+            long next = ((LogReadResult.Batches) read).nextOffset();
             FuzzChecks.check(next > offset, "a read at " + offset + " ends at " + next);
             offset = next;
         }

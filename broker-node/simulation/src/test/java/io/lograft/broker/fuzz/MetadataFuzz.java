@@ -1,7 +1,7 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.metadata.codec.CommandCodec;
-import io.lograft.metadata.codec.RecordCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
+import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
 
 /** Commands and records of the metadata log: an even first byte is followed by a command, an odd one by a record. */
@@ -16,9 +16,9 @@ public final class MetadataFuzz {
         FuzzChecks.withinMemory(input.length, 0, () -> {
             try {
                 if ((input[0] & 1) == 0) {
-                    CommandCodec.toBytes(CommandCodec.fromBytes(bytes));
+                    MetadataCommandCodec.toBytes(MetadataCommandCodec.fromBytes(bytes));
                 } else {
-                    RecordCodec.toBytes(RecordCodec.fromBytes(bytes));
+                    MetadataRecordCodec.toBytes(MetadataRecordCodec.fromBytes(bytes));
                 }
             } catch (UnknownMetadataException refused) {
                 return;

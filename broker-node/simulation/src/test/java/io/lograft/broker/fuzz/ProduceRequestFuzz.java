@@ -3,9 +3,9 @@ package io.lograft.broker.fuzz;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.api.NothingElse;
-import io.lograft.broker.api.produce.ProduceBacklog;
+import io.lograft.broker.api.produce.ProduceBacklogLimiter;
 import io.lograft.broker.api.produce.ProduceServiceApi;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
@@ -24,10 +24,11 @@ public final class ProduceRequestFuzz {
             try (FuzzedBroker broker = new FuzzedBroker()) {
                 ProduceServiceApi service = new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
-                                new ProduceIntake.Environment(broker.registry(), new NothingElse(), broker.loops()),
+                                new ProduceBatchDispatcher.Environment(
+                                        broker.registry(), new NothingElse(), broker.loops()),
                                 new NothingElse(),
                                 LIMITS,
-                                new ProduceBacklog(LIMITS.inFlightBytesMax(), 64 * LIMITS.inFlightBytesMax())),
+                                new ProduceBacklogLimiter(LIMITS.inFlightBytesMax(), 64 * LIMITS.inFlightBytesMax())),
                         () -> CompletableFuture.completedFuture(1L));
                 new FuzzedService(service.bindService(), broker::settle).call(input, ProduceRequestFuzz::repair);
             }

@@ -1,6 +1,6 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.broker.log.state.BatchFrames;
+import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchReader;
 import io.lograft.record.BatchValidator;
@@ -54,7 +54,7 @@ public final class RecordBatchFuzz {
         BatchValidator.forClients(1 << 20).checkSingle(buffer);
         BatchValidator leaders = BatchValidator.forLeaders();
         leaders.checkAll(buffer);
-        BatchFrames.readAll(buffer, -1, -1, new ArrayList<>());
+        StoredBatchChecks.readAll(buffer, -1, -1, new ArrayList<>());
         BatchReader reader = BatchReader.over(buffer);
         while (reader.advance()) {
             RecordBatch batch = reader.batch();

@@ -2,7 +2,7 @@ package io.lograft.broker.fuzz;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.lograft.metadata.codec.CommandCodec;
+import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
@@ -743,7 +743,7 @@ final class RequestSeeds {
     }
 
     private static ByteString command(MetadataCommand command) {
-        return ByteString.copyFrom(CommandCodec.toBytes(command));
+        return ByteString.copyFrom(MetadataCommandCodec.toBytes(command));
     }
 
     /** A call without a request or with one. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
@@ -28,12 +28,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * there is nobody where it connects to. See {@link FuzzedService}.
  */
 public final class LogServiceFuzz {
-    private static final Budgets BUDGETS = Budgets.ofThisProcess();
-    private static final ReadBudget READING = new ReadBudget(BUDGETS);
+    private static final BrokerResourcePools BUDGETS = BrokerResourcePools.ofThisProcess();
+    private static final EmbeddedConsumerMemoryBudget READING = new EmbeddedConsumerMemoryBudget(BUDGETS);
     private static final int EXPANDED_BYTES_MAX = 1 << 20;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private static final SdkGateway SDK = connected();
+    private static final SdkSimpleApiBackend SDK = connected();
 
     private LogServiceFuzz() {}
 
@@ -56,10 +56,14 @@ public final class LogServiceFuzz {
     }
 
     /** Nothing listens on this port. Made before the first input, whose time it would take; closed with the process. */
-    private static SdkGateway connected() {
-        SdkGateway sdk = new SdkGateway(new OwnClients(() -> "127.0.0.1:1", Credentials.none(), ""));
+    private static SdkSimpleApiBackend connected() {
+        SdkSimpleApiBackend sdk =
+                new SdkSimpleApiBackend(new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""));
         sdk.writer("", Optional.empty()).close();
-        sdk.reader(SubscribeRequest.Start.getDefaultInstance(), MemberClient.UNKNOWN, READING.open(Tenant.at("here")))
+        sdk.reader(
+                        SubscribeRequest.Start.getDefaultInstance(),
+                        GroupMemberCaller.UNKNOWN,
+                        READING.open(Tenant.at("here")))
                 .close();
         return sdk;
     }
@@ -72,20 +76,20 @@ public final class LogServiceFuzz {
                 .build();
     }
 
-    private static final class EverythingGoes implements RecordGateway {
+    private static final class EverythingGoes implements SimpleApiBackend {
         @Override
         public Written write(ProducerRecord record) {
             return new Written(record.partition(), 7, record.timestampMs(), false);
         }
 
         @Override
-        public RecordWriter writer(String producerName, Optional<Identity> user) {
+        public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user) {
             SDK.writer(producerName, user).close();
             return new Writer(this);
         }
 
         @Override
-        public List<Long> lastSequences(String producerName, String topic, Optional<Identity> user) {
+        public List<Long> lastSequences(String producerName, String topic, Optional<CallerIdentity> user) {
             return List.of(7L, 0L);
         }
 
@@ -95,16 +99,23 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory) {
+        public SubscribeStreamReader reader(
+                SubscribeRequest.Start start,
+                GroupMemberCaller client,
+                EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
             SDK.reader(start, client, memory).close();
             if (!start.getTopicPattern().isEmpty()) {
-                SdkReader.checkPattern(start);
+                SdkSubscribeStreamReader.checkPattern(start);
             }
             return new Reader(new FakeReader().madeFor(start));
         }
 
         @Override
-        public Read read(TopicPartition partition, long offset, Limits limits, ReadBudget.Reading memory) {
+        public Read read(
+                TopicPartition partition,
+                long offset,
+                Limits limits,
+                EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
             return new Read(List.of(record(partition.topic(), partition.partition(), offset)), offset, 0);
         }
 
@@ -114,9 +125,9 @@ public final class LogServiceFuzz {
         }
     }
 
-    private record Writer(RecordGateway gateway) implements RecordWriter {
+    private record Writer(SimpleApiBackend gateway) implements PublishStreamWriter {
         @Override
-        public void write(ProducerRecord record, long sequence, Answer answer) {
+        public void write(ProducerRecord record, long sequence, ResultCallback answer) {
             answer.written(gateway.write(record));
         }
 
@@ -127,9 +138,9 @@ public final class LogServiceFuzz {
     }
 
     /** One partition comes, has a record, and goes; commits are done at once. */
-    private record Reader(FakeReader fake) implements RecordReader {
+    private record Reader(FakeReader fake) implements SubscribeStreamReader {
         @Override
-        public void begin(Partitions partitions) {
+        public void begin(AssignmentListener partitions) {
             fake.begin(partitions);
             fake.come(Map.of(ORDERS, 3L));
             fake.give(record(ORDERS.topic(), ORDERS.partition(), 3));
@@ -164,7 +175,7 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public void takeBack(Collection<LogRecord> dropped) {
+        public void pauseAndRewind(Collection<LogRecord> dropped) {
             throw new AssertionError("no memory was wanted");
         }
 

@@ -1,19 +1,19 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.cluster.session.SessionEffect;
-import io.lograft.broker.cluster.session.SessionEvent;
-import io.lograft.broker.host.life.LifeEffect;
-import io.lograft.broker.host.life.LifeEvent;
-import io.lograft.broker.host.life.Place;
-import io.lograft.broker.host.life.ReplicaLife;
+import io.lograft.broker.cluster.session.BrokerSessionEffect;
+import io.lograft.broker.cluster.session.BrokerSessionEvent;
+import io.lograft.broker.host.life.ReplicaLifecycle;
+import io.lograft.broker.host.life.ReplicaLifecycleEffect;
+import io.lograft.broker.host.life.ReplicaLifecycleEvent;
+import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
-import io.lograft.broker.statemachine.Driver;
+import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import java.util.Map;
 final class BrokerMistakes {
     private final Mutation mutation;
     private final SimProcess process;
-    private final Map<Place, LifeEvent.Wanted> wanted = new HashMap<>();
+    private final Map<ReplicaLocation, ReplicaLifecycleEvent.Wanted> wanted = new HashMap<>();
     private boolean hasAskedToBeLetIn;
 
     BrokerMistakes(SimCluster cluster, SimProcess process) {
@@ -35,26 +35,30 @@ final class BrokerMistakes {
 
     // ---- the life of a replica
 
-    LifeEvent deliver(LifeEvent event) {
+    ReplicaLifecycleEvent deliver(ReplicaLifecycleEvent event) {
         return switch (event) {
-            case LifeEvent.Admitted admitted
-            when mutation == Mutation.RECOVERED_LOGS_TAKEN_FOR_UNKNOWN -> new LifeEvent.Admitted(Map.of());
-            case LifeEvent.Halted halted
-            when mutation == Mutation.REPLACED_WITHIN_A_REGISTRATION -> new LifeEvent.Halted(halted.brokerEpoch() - 1);
-            case LifeEvent.Wanted newer -> {
-                Place place = new Place(newer.spec().id(), newer.directory());
-                wanted.put(place, newer);
-                yield mutation == Mutation.DAMAGE_NOT_TOLD && isGivenUp(place) ? inNeitherSet(newer) : newer;
+            case ReplicaLifecycleEvent.Admitted admitted
+            when mutation == Mutation.RECOVERED_LOGS_TAKEN_FOR_UNKNOWN -> new ReplicaLifecycleEvent.Admitted(Map.of());
+            case ReplicaLifecycleEvent.Halted halted
+            when mutation == Mutation.REPLACED_WITHIN_A_REGISTRATION ->
+                new ReplicaLifecycleEvent.Halted(halted.brokerEpoch() - 1);
+            case ReplicaLifecycleEvent.Wanted newer -> {
+                ReplicaLocation location = new ReplicaLocation(newer.spec().id(), newer.directory());
+                wanted.put(location, newer);
+                yield mutation == Mutation.DAMAGE_NOT_TOLD && isGivenUp(location) ? inNeitherSet(newer) : newer;
             }
             default -> event;
         };
     }
 
-    private boolean isGivenUp(Place place) {
-        return process.member().replicas().placesIn(ReplicaLife.State.GIVEN_UP).contains(place);
+    private boolean isGivenUp(ReplicaLocation location) {
+        return process.member()
+                .replicas()
+                .locationsIn(ReplicaLifecycle.State.GIVEN_UP)
+                .contains(location);
     }
 
-    private static LifeEvent inNeitherSet(LifeEvent.Wanted real) {
+    private static ReplicaLifecycleEvent inNeitherSet(ReplicaLifecycleEvent.Wanted real) {
         ReplicaSpec spec = real.spec();
         PartitionConfiguration known = spec.configuration();
         List<Member> members = known.replicas().stream()
@@ -62,7 +66,7 @@ final class BrokerMistakes {
                         ? new Member(each.id(), each.brokerEpoch(), false, false, each.admissible())
                         : each)
                 .toList();
-        return new LifeEvent.Wanted(
+        return new ReplicaLifecycleEvent.Wanted(
                 new ReplicaSpec(
                         spec.id(),
                         spec.name(),
@@ -72,29 +76,33 @@ final class BrokerMistakes {
                 real.directory());
     }
 
-    LifeEvent execute(TopicPartition name, LifeEffect effect, Driver.Shell<LifeEvent, LifeEffect> shell) {
+    ReplicaLifecycleEvent execute(
+            TopicPartition name,
+            ReplicaLifecycleEffect effect,
+            StateMachineDriver.Shell<ReplicaLifecycleEvent, ReplicaLifecycleEffect> shell) {
         switch (effect) {
-            case LifeEffect.Delete delete
+            case ReplicaLifecycleEffect.Delete delete
             when mutation == Mutation.TOPIC_ID_NOT_CHECKED -> {
-                return new LifeEvent.Deleted(delete.place().directory());
+                return new ReplicaLifecycleEvent.Deleted(delete.location().directory());
             }
-            case LifeEffect.RegisterAgain again
+            case ReplicaLifecycleEffect.RegisterAgain again
             when mutation == Mutation.REPLACED_WITHIN_A_REGISTRATION -> {
                 // A replica that was in neither set already has left by now.
-                return process.member().replicas().placesIn(ReplicaLife.State.GIVEN_UP).stream()
+                return process.member().replicas().locationsIn(ReplicaLifecycle.State.GIVEN_UP).stream()
                         .map(wanted::get)
                         .filter(replica -> replica.spec().name().equals(name))
                         .findFirst()
                         .map(BrokerMistakes::inNeitherSet)
                         .orElse(null);
             }
-            case LifeEffect.Open open
+            case ReplicaLifecycleEffect.Open open
             when mutation == Mutation.TOPIC_ID_NOT_CHECKED ->
                 process.member()
                         .hosts()
                         .onEach(storage -> relabel(storage.directory().store(), name, open.spec()));
-            case LifeEffect.Open open
-            when mutation == Mutation.MOVED_COPY_DROPPED -> shell.execute(new LifeEffect.DropCopy(open.place()));
+            case ReplicaLifecycleEffect.Open open
+            when mutation == Mutation.MOVED_COPY_DROPPED ->
+                shell.execute(new ReplicaLifecycleEffect.DropCopy(open.location()));
             default -> {}
         }
         return shell.execute(effect);
@@ -107,15 +115,15 @@ final class BrokerMistakes {
             try (LogDirectory other = LogDirectory.open(new FaultyFileStore(), "")) {
                 other.createPartition(
                         name, spec.id().topic(), spec.configuration().flushMode(), spec.log());
-                WholeFile.replace(files, label, WholeFile.read(other.store(), label));
+                AtomicFileIo.replace(files, label, AtomicFileIo.read(other.store(), label));
             }
         }
     }
 
     // ---- the session
 
-    SessionEvent deliver(SessionEvent event, boolean wasLetIn) {
-        if (!(event instanceof SessionEvent.UnfenceWanted(long epoch, List<LostReplica> lost))) {
+    BrokerSessionEvent deliver(BrokerSessionEvent event, boolean wasLetIn) {
+        if (!(event instanceof BrokerSessionEvent.UnfenceWanted(long epoch, List<LostReplica> lost))) {
             return event;
         }
         if (mutation == Mutation.REGISTRATION_RECORDED_TOO_EARLY) {
@@ -123,7 +131,7 @@ final class BrokerMistakes {
                     .hosts()
                     .onEach(storage -> storage.record(process.member().session().clusterId(), epoch));
         }
-        return new SessionEvent.UnfenceWanted(
+        return new BrokerSessionEvent.UnfenceWanted(
                 epoch,
                 switch (mutation) {
                     case LOST_REPLICAS_NOT_TOLD -> wasLetIn ? lost : List.of();
@@ -136,12 +144,12 @@ final class BrokerMistakes {
                 });
     }
 
-    SessionEffect execute(SessionEffect effect) {
-        if (mutation != Mutation.LOSSES_SENT_ONCE || !(effect instanceof SessionEffect.SendUnfence)) {
+    BrokerSessionEffect execute(BrokerSessionEffect effect) {
+        if (mutation != Mutation.LOSSES_SENT_ONCE || !(effect instanceof BrokerSessionEffect.SendUnfence)) {
             return effect;
         }
         boolean isRepeated = hasAskedToBeLetIn;
         hasAskedToBeLetIn = true;
-        return isRepeated ? new SessionEffect.SendUnfence(List.of()) : effect;
+        return isRepeated ? new BrokerSessionEffect.SendUnfence(List.of()) : effect;
     }
 }

@@ -51,7 +51,7 @@ class GraySimulationTest {
                 case STALLS_IGNORED ->
                     only.apply(all.filter(verdict -> !verdict.kind().isStall()));
                 case LINKS_IGNORED -> only.apply(all.filter(verdict -> verdict.kind() != Kind.BROKEN_LINK));
-                case NO_BRAKE -> only.apply(all.map(verdict -> verdict.at(Stage.EXCLUDED)));
+                case NO_BRAKE -> only.apply(all.map(verdict -> verdict.withStage(Stage.EXCLUDED)));
                 case NO_PROBATION -> only.apply(all.filter(verdict -> verdict.stage() != Stage.PROBATION));
                 case NO_RETURN -> judge.verdicts().isEmpty() ? new MetadataCommand.NoOp() : command;
             };

@@ -1,14 +1,14 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.app.member.ClusterMember;
-import io.lograft.broker.cluster.session.SessionEffect;
-import io.lograft.broker.cluster.session.SessionEvent;
-import io.lograft.broker.host.FoundLogs;
-import io.lograft.broker.host.LogStorage;
-import io.lograft.broker.host.life.IdleFiles;
-import io.lograft.broker.host.life.LifeEffect;
-import io.lograft.broker.host.life.LifeEvent;
-import io.lograft.broker.host.life.ReplicaLife.State;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.cluster.session.BrokerSessionEffect;
+import io.lograft.broker.cluster.session.BrokerSessionEvent;
+import io.lograft.broker.host.LockedLogDirectory;
+import io.lograft.broker.host.RecoveredLogs;
+import io.lograft.broker.host.life.InactiveReplicaFiles;
+import io.lograft.broker.host.life.ReplicaLifecycle.State;
+import io.lograft.broker.host.life.ReplicaLifecycleEffect;
+import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaLog;
@@ -16,8 +16,8 @@ import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.model.PartitionId;
@@ -58,8 +58,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
         this.mistakes = new BrokerMistakes(cluster, process);
     }
 
-    ClusterMember.Interceptors interceptors() {
-        return new ClusterMember.Interceptors(
+    BrokerReplicationStack.Interceptors interceptors() {
+        return new BrokerReplicationStack.Interceptors(
                 new SessionWatch(), LifeWatch::new, directory -> (log, replica) -> opened(directory, log, replica));
     }
 
@@ -70,9 +70,9 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
                 .replicas()
                 .recovered()
                 .thenAccept(found -> world.after(0, () -> {
-                    for (LogStorage directory :
-                            process.isAlive() ? process.storages().usable() : List.<LogStorage>of()) {
-                        FoundLogs logs = found.get(directory.directoryId());
+                    for (LockedLogDirectory directory :
+                            process.isAlive() ? process.storages().usable() : List.<LockedLogDirectory>of()) {
+                        RecoveredLogs logs = found.get(directory.directoryId());
                         logs.files().forEach((name, files) -> found(directory.directoryId(), files, logs));
                     }
                 }));
@@ -84,14 +84,14 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
 
     // ---- logs
 
-    private void found(DirectoryId directory, IdleFiles files, FoundLogs logs) {
+    private void found(DirectoryId directory, InactiveReplicaFiles files, RecoveredLogs logs) {
         PartitionId id = files.id()
                 .orElseThrow(() ->
                         new SimulationFailure("P3 broken: broker " + process.id() + " does not know whose a log is"));
         if (!storage.mayHaveReplicaIn(id, directory)) {
             return;
         }
-        if (files.condition() == IdleFiles.Condition.RECOVERED) {
+        if (files.condition() == InactiveReplicaFiles.Condition.RECOVERED) {
             recovered.put(id, directory);
             storage.recovered(id, directory, read(id, logs.logs().get(id)));
         } else {
@@ -146,7 +146,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
         return running;
     }
 
-    private final class LifeWatch implements Interceptor<LifeEvent, LifeEffect> {
+    private final class LifeWatch implements StateMachineInterceptor<ReplicaLifecycleEvent, ReplicaLifecycleEffect> {
         private final TopicPartition name;
 
         LifeWatch(TopicPartition name) {
@@ -154,22 +154,26 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
         }
 
         @Override
-        public LifeEvent deliver(LifeEvent event) {
+        public ReplicaLifecycleEvent deliver(ReplicaLifecycleEvent event) {
             world.trace(() -> "broker " + process.id() + " " + name + ": "
-                    + (event instanceof LifeEvent.Wanted wanted ? "wanted in " + wanted.directory() : event));
+                    + (event instanceof ReplicaLifecycleEvent.Wanted wanted
+                            ? "wanted in " + wanted.directory()
+                            : event));
             return mistakes.deliver(event);
         }
 
         @Override
-        public LifeEvent execute(LifeEffect effect, Driver.Shell<LifeEvent, LifeEffect> shell) {
+        public ReplicaLifecycleEvent execute(
+                ReplicaLifecycleEffect effect,
+                StateMachineDriver.Shell<ReplicaLifecycleEvent, ReplicaLifecycleEffect> shell) {
             world.trace(() -> "broker " + process.id() + " " + name + " => "
                     + effect.getClass().getSimpleName());
-            if (effect instanceof LifeEffect.Delete delete) {
-                storage.deleted(delete.place().id(), delete.place().directory());
-            } else if (effect instanceof LifeEffect.SetAside aside
-                    && isUsable(aside.place().directory())) {
-                storage.deleted(aside.place().id(), aside.place().directory());
-            } else if (effect instanceof LifeEffect.Halt) {
+            if (effect instanceof ReplicaLifecycleEffect.Delete delete) {
+                storage.deleted(delete.location().id(), delete.location().directory());
+            } else if (effect instanceof ReplicaLifecycleEffect.SetAside aside
+                    && isUsable(aside.location().directory())) {
+                storage.deleted(aside.location().id(), aside.location().directory());
+            } else if (effect instanceof ReplicaLifecycleEffect.Halt) {
                 storage.damageIsRead();
             }
             return mistakes.execute(name, effect, shell);
@@ -178,14 +182,14 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
 
     // ---- losses
 
-    private final class SessionWatch implements Interceptor<SessionEvent, SessionEffect> {
+    private final class SessionWatch implements StateMachineInterceptor<BrokerSessionEvent, BrokerSessionEffect> {
         @Override
-        public SessionEvent deliver(SessionEvent event) {
-            if (event instanceof SessionEvent.UnfenceWanted wanted && wanted.brokerEpoch() >= askingEpoch) {
+        public BrokerSessionEvent deliver(BrokerSessionEvent event) {
+            if (event instanceof BrokerSessionEvent.UnfenceWanted wanted && wanted.brokerEpoch() >= askingEpoch) {
                 askingEpoch = wanted.brokerEpoch();
                 reportedLosses = storage.lossCount();
                 requireReported(wanted.lost());
-            } else if (event instanceof SessionEvent.ImageChanged changed
+            } else if (event instanceof BrokerSessionEvent.ImageChanged changed
                     && changed.image()
                             .broker(process.brokerId())
                             .filter(own -> own.epoch() == askingEpoch && own.isLive())
@@ -196,7 +200,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
         }
 
         @Override
-        public SessionEvent execute(SessionEffect effect, Driver.Shell<SessionEvent, SessionEffect> shell) {
+        public BrokerSessionEvent execute(
+                BrokerSessionEffect effect, StateMachineDriver.Shell<BrokerSessionEvent, BrokerSessionEffect> shell) {
             return shell.execute(mistakes.execute(effect));
         }
     }
@@ -250,7 +255,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
     boolean hasGivenUp() {
         return !process.member()
                 .replicas()
-                .placesIn(State.HALTING, State.GIVEN_UP)
+                .locationsIn(State.HALTING, State.GIVEN_UP)
                 .isEmpty();
     }
 
@@ -261,7 +266,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
                 && !hasGivenUp()
                 && process.member()
                         .replicas()
-                        .placesIn(State.CHOOSING, State.OPENING, State.MOVING, State.LEAVING)
+                        .locationsIn(State.CHOOSING, State.OPENING, State.MOVING, State.LEAVING)
                         .isEmpty()
                 && logsOnDisks() == running.size();
     }
@@ -269,7 +274,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
     private int logsOnDisks() {
         try {
             int count = 0;
-            for (LogStorage directory : process.storages().opened()) {
+            for (LockedLogDirectory directory : process.storages().opened()) {
                 count += directory.directory().partitions().size();
             }
             return count;

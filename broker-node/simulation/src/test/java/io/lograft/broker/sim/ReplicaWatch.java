@@ -9,10 +9,10 @@ import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionLogPort;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.sim.world.Invariant;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.SentSequences;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Shows the {@link SimChecker} every step of one running replica. */
-public final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
+public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent, ReplicaEffect> {
     private final SimCluster cluster;
     private final SimProcess process;
     private final SimReplicaLog log;
@@ -79,14 +79,14 @@ public final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffe
     }
 
     @Override
-    public ReplicaEvent execute(ReplicaEffect effect, Driver.Shell<ReplicaEvent, ReplicaEffect> shell) {
+    public ReplicaEvent execute(ReplicaEffect effect, StateMachineDriver.Shell<ReplicaEvent, ReplicaEffect> shell) {
         if (!process.isAlive()) {
             return new ReplicaEvent.StorageFailed("the power is cut");
         }
         return mutant.execute(effect, real -> observe(real, shell));
     }
 
-    ReplicaEvent observe(ReplicaEffect effect, Driver.Shell<ReplicaEvent, ReplicaEffect> shell) {
+    ReplicaEvent observe(ReplicaEffect effect, StateMachineDriver.Shell<ReplicaEvent, ReplicaEffect> shell) {
         cluster.world().trace(() -> this + " => " + effect);
         switch (effect) {
             // Peers learn of it by the next effects, even from a leader whose disk fails at a later one.
@@ -144,7 +144,7 @@ public final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffe
 
     /** Writes a batch with acks=all past the front, as a coordinator does. */
     public void produce(ByteBuffer batch, int leaderEpoch, SentSequences sent, Consumer<ProduceOutcome> answer) {
-        runtime.produce(new ProduceWork(
+        runtime.produce(new ProduceBatchRequest(
                 batch,
                 BatchHeader.read(batch, 0),
                 RequiredAcks.ALL,

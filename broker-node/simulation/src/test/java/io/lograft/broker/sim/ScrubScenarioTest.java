@@ -7,8 +7,8 @@ import io.lograft.broker.host.DirectoryScrub;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.log.io.WholeFile;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.FlushMode;
@@ -52,7 +52,7 @@ class ScrubScenarioTest {
     @Test
     void replicasThatAreAllDamagedHealEachOtherAndStayInSync() {
         tell(FAST, () -> {
-            byte[] sound = WholeFile.read(files(1), FIRST);
+            byte[] sound = AtomicFileIo.read(files(1), FIRST);
             int epoch = partition().partitionEpoch();
             files(1).flipBit(FIRST, 0, 0);
             files(2).flipBit(FIRST, 0, 0);
@@ -61,7 +61,7 @@ class ScrubScenarioTest {
             pass(4_000);
 
             for (int broker = 1; broker <= 3; broker++) {
-                assertThat(WholeFile.read(files(broker), FIRST)).isEqualTo(sound);
+                assertThat(AtomicFileIo.read(files(broker), FIRST)).isEqualTo(sound);
                 assertThat(scrub(broker).patches()).isPositive();
                 assertThat(scrub(broker).progress().damagedCount()).isZero();
             }

@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.concurrent.ClockAgreement;
+import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
@@ -11,10 +11,10 @@ import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.runtime.SimulatedShard;
 import io.lograft.broker.group.sim.SimCoordination;
 import io.lograft.broker.group.sim.SimGroupClients;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.runtime.ProduceWork;
-import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
@@ -72,7 +72,7 @@ final class SimBrokerGroups implements SimCoordination {
 
     /** A process has a replica of the partition. */
     void added(ReplicaWatch replica) {
-        ClockAgreement clocks = replica.process().member().clocks();
+        ClusterAgreedClock clocks = replica.process().member().clocks();
         Loop loop = new Loop(replica.process().threads().loop("group", clocks), clocks);
         SimulatedShard shard = new SimulatedShard(new Replica(replica, cluster.mutation()), loop, this::newCore);
         slots.put(replica, new ShardSlot(shard, loop));
@@ -200,10 +200,10 @@ final class SimBrokerGroups implements SimCoordination {
 
     // ---- ports
 
-    private record Loop(EventLoop loop, ClockAgreement clock) implements SimulatedShard.Loop {
+    private record Loop(EventLoop loop, ClusterAgreedClock clock) implements SimulatedShard.Loop {
         @Override
         public boolean isClockSound() {
-            return clock.isSound();
+            return clock.isTrusted();
         }
 
         @Override
@@ -225,7 +225,7 @@ final class SimBrokerGroups implements SimCoordination {
         }
 
         @Override
-        public ReadView view() {
+        public ReplicaReadView view() {
             return replica.runtime().view();
         }
 
@@ -237,12 +237,12 @@ final class SimBrokerGroups implements SimCoordination {
         }
 
         @Override
-        public LogRead read(long offset, int maxBytes, long endOffset) throws IOException {
+        public LogReadResult read(long offset, int maxBytes, long endOffset) throws IOException {
             return replica.runtime().read(offset, maxBytes, endOffset);
         }
 
         @Override
-        public boolean produce(ProduceWork work) {
+        public boolean produce(ProduceBatchRequest work) {
             if (mutation != Mutation.GROUP_ANSWERS_NOT_HELD) {
                 return replica.runtime().produce(work);
             }

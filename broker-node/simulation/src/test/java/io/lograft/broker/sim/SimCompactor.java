@@ -7,7 +7,7 @@ import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaStorage;
+import io.lograft.broker.replica.runtime.ReplicaFileMaintenance;
 import io.lograft.broker.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -76,7 +76,7 @@ final class SimCompactor {
         }
 
         /** Runs a step as the log's owner. The next step follows a little later if it returns true. */
-        private void step(ReplicaStorage.LogWork<Boolean> work, Runnable next) {
+        private void step(ReplicaFileMaintenance.LogWork<Boolean> work, Runnable next) {
             partition
                     .storage()
                     .withLogOnDisk(work)
@@ -97,7 +97,7 @@ final class SimCompactor {
             long mapBytes = OffsetMap.bytesFor(world.chance(0.3) ? world.between(5, 100) : 10_000);
             KeyHasher hasher = new KeyHasher(world.nextLong(), world.nextLong());
             compaction = log.beginCompaction(
-                    due.get(), wallMs(), new Compaction.Means(mapBytes, BUFFER_BYTES, this, hasher));
+                    due.get(), wallMs(), new Compaction.Context(mapBytes, BUFFER_BYTES, this, hasher));
             long end = due.get().end();
             cluster.tenant()
                     .ifPresentOrElse(
@@ -131,7 +131,7 @@ final class SimCompactor {
         }
 
         @Override
-        public boolean moved(long bytes) {
+        public boolean throttle(long bytes) {
             return true;
         }
 

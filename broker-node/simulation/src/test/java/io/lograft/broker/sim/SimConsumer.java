@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.sim.tiering.TieringChecker;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -88,7 +88,7 @@ final class SimConsumer {
         }
     }
 
-    private void refused(int broker, FetchVerdict.Refused refused) {
+    private void refused(int broker, FetchDecision.Refused refused) {
         // A replica that knows of its damage refuses with the end of its log. Without an end, the read itself failed.
         if (refused.code() == ErrorCode.STORAGE_ERROR && refused.logEndOffset() < 0) {
             throw new SimulationFailure("R6 broken: a consumer at " + position + " is told " + refused);

@@ -1,11 +1,11 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.host.Disk;
+import io.lograft.broker.host.ConfiguredLogDirectory;
+import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.DirectoryId;
@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** One log directory's disk: files that lose in a power cut what was not forced. Outlives the processes. */
-public final class SimDisk implements Disk {
+public final class SimDisk implements ConfiguredLogDirectory {
     private static final String IDENTITY = "meta.properties";
     private static final String CLEAN = ".clean-shutdown";
     private static final String FAILED = "failed-boot-id";
@@ -120,7 +120,7 @@ public final class SimDisk implements Disk {
 
     private static String text(FileStore store, String file) {
         try {
-            return store.exists(file) ? new String(WholeFile.read(store, file), StandardCharsets.UTF_8) : "";
+            return store.exists(file) ? new String(AtomicFileIo.read(store, file), StandardCharsets.UTF_8) : "";
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -165,7 +165,7 @@ public final class SimDisk implements Disk {
 
     void putCopyBack() throws IOException {
         if (mutation == Mutation.OLD_COPY_NOT_NOTICED && files.exists(IDENTITY)) {
-            WholeFile.replace(oldCopy, IDENTITY, WholeFile.read(files, IDENTITY));
+            AtomicFileIo.replace(oldCopy, IDENTITY, AtomicFileIo.read(files, IDENTITY));
         }
         files = oldCopy;
         oldCopy = null;
@@ -253,12 +253,12 @@ public final class SimDisk implements Disk {
 
     private boolean isProofOfFlush(String snapshot) throws IOException {
         return files.exists(snapshot)
-                && ProducerSnapshot.decode(WholeFile.read(files, snapshot)).isPresent();
+                && ProducerSnapshot.decode(AtomicFileIo.read(files, snapshot)).isPresent();
     }
 
     /** The leader epoch of a batch has no checksum; damage of it may look like any other epoch. */
     private boolean isOutsideChecksum(String path, int position) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(WholeFile.read(files, path));
+        ByteBuffer bytes = ByteBuffer.wrap(AtomicFileIo.read(files, path));
         int batch = 0;
         while (batch + BatchHeader.read(bytes, batch).sizeBytes() <= position) {
             batch += BatchHeader.read(bytes, batch).sizeBytes();

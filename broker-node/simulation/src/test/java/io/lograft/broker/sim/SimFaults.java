@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.host.LogStorage;
+import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
@@ -124,7 +124,7 @@ final class SimFaults {
         }
         SimProcess process = cluster.process(world.between(1, cluster.size()));
         if (process != null && !cluster.partitions().isEmpty()) {
-            List<LogStorage> directories = process.storages().opened();
+            List<LockedLogDirectory> directories = process.storages().opened();
             DirectoryId target =
                     directories.get(world.between(0, directories.size() - 1)).directoryId();
             process.member().moves().move(cluster.topicPartition(anyPartition()), target.toString());

@@ -1,27 +1,27 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.log.CommittedRead;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
-import io.lograft.broker.participant.TransactionFlow;
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.participant.TransactionProtocolVersion;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.ProduceIntake;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.ProduceBatchDispatcher;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.AbortedBatches;
+import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.FetchOffsetValidator;
+import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
-import io.lograft.broker.service.read.ReadJudge;
-import io.lograft.broker.service.read.ReadSource;
-import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -37,8 +37,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The front of one process for simulated clients, with the real {@link ProduceIntake} and {@link PartitionReader} behind
- * it. A read takes one step: the replica is asked directly, and a barrier shows the quorum's newest image at once.
+ * The front of one process for simulated clients, with the real {@link ProduceBatchDispatcher} and
+ * {@link PartitionReader} behind it. A read takes one step: the replica is asked directly, and a barrier shows the
+ * quorum's newest image at once.
  */
 public final class SimFront {
     private static final long PRODUCE_TIMEOUT_MS = 10_000;
@@ -46,43 +47,43 @@ public final class SimFront {
 
     private final SimCluster cluster;
     private final SimProcess process;
-    private final ProduceIntake.Environment intakes;
-    private final LeaderOffsets offsets;
+    private final ProduceBatchDispatcher.Environment intakes;
+    private final LeaderOffsetLookup offsets;
     private final PartitionReader reader;
     private final ReadBuffers buffers = ReadBuffers.unpooled();
 
     /** What a consumer is told: batches, or a refusal. */
-    public record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchVerdict.Refused> refusal) {}
+    public record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchDecision.Refused> refusal) {}
 
     SimFront(SimCluster cluster, SimProcess process) {
         PartitionRegistry registry = process.member().registry();
         this.cluster = cluster;
         this.process = process;
-        Leaderships leaderships =
-                new OwnRacks(new ImageFacts(() -> cluster.quorum().image()));
-        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        intakes = new ProduceIntake.Environment(
+        PartitionLeaderLookup leaderLookup =
+                new OwnRacks(new MetadataImageLookup(() -> cluster.quorum().image()));
+        FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        intakes = new ProduceBatchDispatcher.Environment(
                 registry,
-                leaderships,
+                leaderLookup,
                 process.threads().loops("codec", 1, process.machine().clock()));
-        ReadJudge judge = new ReadJudge(
-                leaderships,
+        FetchOffsetValidator judge = new FetchOffsetValidator(
+                leaderLookup,
                 barrier,
-                (partition, place) -> CompletableFuture.completedFuture(process.replica(partition.id())
+                (partition, position) -> CompletableFuture.completedFuture(process.replica(partition.id())
                         .core()
-                        .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch())));
-        ReadSource source = cluster.tiering()
+                        .checkFetch(position.offset(), position.clientLeaderEpoch(), position.lastReadEpoch())));
+        FetchBatchSource source = cluster.tiering()
                 .map(run -> run.start(process))
                 .orElseGet(() -> new MistakenSource(cluster.mutation()));
-        offsets = new LeaderOffsets(registry, leaderships, barrier, Runnable::run);
-        reader = new PartitionReader(registry, leaderships, judge, offsets, source, buffers);
+        offsets = new LeaderOffsetLookup(registry, leaderLookup, barrier, Runnable::run);
+        reader = new PartitionReader(registry, leaderLookup, judge, offsets, source, buffers);
     }
 
-    public ProduceIntake.Environment intakes() {
+    public ProduceBatchDispatcher.Environment intakes() {
         return intakes;
     }
 
-    public LeaderOffsets offsets() {
+    public LeaderOffsetLookup offsets() {
         return offsets;
     }
 
@@ -101,37 +102,40 @@ public final class SimFront {
     }
 
     public CompletableFuture<ProduceOutcome> produceInTransaction(
-            PartitionId partition, ByteBuffer bytes, String transactionalId, TransactionFlow flow) {
+            PartitionId partition, ByteBuffer bytes, String transactionalId, TransactionProtocolVersion flow) {
         CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
         accept(batch(partition, bytes, -1, SentSequences.NONE).inTransaction(transactionalId, flow), answer::complete);
         return answer;
     }
 
-    private static ProduceIntake.Batch batch(
+    private static ProduceBatchDispatcher.Batch batch(
             PartitionId partition, ByteBuffer bytes, int leaderEpoch, SentSequences sent) {
-        return new ProduceIntake.Batch(
+        return new ProduceBatchDispatcher.Batch(
                 partition, bytes, RequiredAcks.ALL, PRODUCE_TIMEOUT_MS, leaderEpoch, sent, Optional.empty());
     }
 
-    private void accept(ProduceIntake.Batch batch, Consumer<ProduceOutcome> answer) {
-        new ProduceIntake(intakes, 0, () -> {}).accept(batch, (outcome, appendTimeMs) -> answer.accept(outcome));
+    private void accept(ProduceBatchDispatcher.Batch batch, Consumer<ProduceOutcome> answer) {
+        new ProduceBatchDispatcher(intakes, 0, () -> {})
+                .accept(batch, (outcome, appendTimeMs) -> answer.accept(outcome));
     }
 
     Fetched fetch(PartitionId partition, long offset, int leaderEpoch, int lastReadEpoch) {
         return fetch(
                 partition,
-                new ReadStart(
+                new FetchStartPosition(
                         offset,
                         leaderEpoch,
                         lastReadEpoch,
-                        ReadStart.Style.STREAM,
+                        FetchStartPosition.Style.STREAM,
                         Isolation.UNCOMMITTED,
                         clientRack()));
     }
 
     public Fetched fetchCommitted(PartitionId partition, long offset) {
         return fetch(
-                partition, new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED, clientRack()));
+                partition,
+                new FetchStartPosition(
+                        offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED, clientRack()));
     }
 
     /** A consumer that names a rack is in that of the broker that it asks. */
@@ -139,15 +143,15 @@ public final class SimFront {
         return cluster.readsFromFollowers() ? Integer.toString(process.id()) : "";
     }
 
-    private Fetched fetch(PartitionId partition, ReadStart start) {
+    private Fetched fetch(PartitionId partition, FetchStartPosition start) {
         try (ReadCursor cursor = reader.open(partition, start, Runnable::run, () -> {});
                 ReadBuffers.Loan loan = buffers.loan()) {
-            if (!cursor.isJudged()) {
+            if (!cursor.isValidated()) {
                 throw new AssertionError("no verdict on " + start + " in " + partition);
             }
             List<SimBatch> batches = new ArrayList<>();
             AbortedBatches aborted = AbortedBatches.NONE;
-            if (cursor.look()) {
+            if (cursor.poll()) {
                 ReadCursor.Batches read = cursor.read(READ_BYTES_MAX, Integer.MAX_VALUE, loan);
                 read.slices().forEach(slice -> batches.addAll(SimBatch.decode(slice)));
                 aborted = read.aborted();
@@ -162,8 +166,9 @@ public final class SimFront {
         }
     }
 
-    private void checkFollower(PartitionId partition, ReadStart start, Optional<FetchVerdict.Refused> refusal) {
-        ErrorCode code = refusal.map(FetchVerdict.Refused::code).orElse(ErrorCode.NONE);
+    private void checkFollower(
+            PartitionId partition, FetchStartPosition start, Optional<FetchDecision.Refused> refusal) {
+        ErrorCode code = refusal.map(FetchDecision.Refused::code).orElse(ErrorCode.NONE);
         if (code == ErrorCode.OFFSET_OUT_OF_RANGE || code == ErrorCode.LOG_TRUNCATED) {
             throw Invariant.P4.broken(
                     "follower " + process.id() + " of " + partition + " answers " + start + " with " + code);
@@ -179,10 +184,10 @@ public final class SimFront {
     }
 
     /** Each broker has a rack of its own. */
-    private record OwnRacks(Leaderships facts) implements Leaderships {
+    private record OwnRacks(PartitionLeaderLookup facts) implements PartitionLeaderLookup {
         @Override
-        public Absence absence(PartitionId partition) {
-            return facts.absence(partition);
+        public NotLeaderError notLeaderError(PartitionId partition) {
+            return facts.notLeaderError(partition);
         }
 
         @Override
@@ -192,14 +197,15 @@ public final class SimFront {
     }
 
     /** The local logs, with the mistakes that can be planted in a read. */
-    private record MistakenSource(Mutation mutation) implements ReadSource {
+    private record MistakenSource(Mutation mutation) implements FetchBatchSource {
         @Override
-        public ReadSource local() {
+        public FetchBatchSource local() {
             return this;
         }
 
         @Override
-        public LogRead read(PartitionRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
+        public LogReadResult read(
+                PartitionRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
                 throws IOException {
             boolean isUnlimited = mutation == Mutation.READS_ABOVE_THE_LIMIT
                     || (mutation == Mutation.FOLLOWER_SERVES_ITS_WHOLE_LOG

@@ -1,16 +1,16 @@
 package io.lograft.broker.sim;
 
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -32,8 +32,8 @@ final class SimMistakenQuorum {
         this.mutation = mutation;
     }
 
-    Decision decide(ClusterImage image, long index, MetadataCommand command) {
-        Decision decision = MetadataControl.decide(image, index, command);
+    MetadataCommandResult decide(ClusterImage image, long index, MetadataCommand command) {
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, index, command);
         return switch (mutation) {
             case FENCING_NOT_CHECKED -> withRefusedProposals(image, command, decision);
             case ELIGIBLE_SET_IGNORED -> mapped(decision, record -> withAnyLeader(image, record, decision));
@@ -48,16 +48,17 @@ final class SimMistakenQuorum {
             case STALE_POINTERS_COMMITTED ->
                 command instanceof MetadataCommand.CommitRemoteLog commit
                                 && image.hostedPartition(commit.log().id()).isPresent()
-                        ? new Decision(List.of(commit.log()), CommandReply.OK)
+                        ? new MetadataCommandResult(List.of(commit.log()), MetadataCommandReply.OK)
                         : decision;
             default -> decision;
         };
     }
 
     /** Carries out proposals of whoever is a replica, in whatever epoch. */
-    private static Decision withRefusedProposals(ClusterImage image, MetadataCommand command, Decision decision) {
+    private static MetadataCommandResult withRefusedProposals(
+            ClusterImage image, MetadataCommand command, MetadataCommandResult decision) {
         if (!(command instanceof MetadataCommand.AlterIsr alter)
-                || !(decision.reply().result() instanceof CommandReply.Parts parts)) {
+                || !(decision.reply().result() instanceof MetadataCommandReply.Parts parts)) {
             return decision;
         }
         List<MetadataRecord> records = new ArrayList<>(decision.records());
@@ -77,11 +78,12 @@ final class SimMistakenQuorum {
                 records.add(changed(old, members, old.leader(), old.leaderEpoch(), old.partitionEpoch() + 1));
             }
         }
-        return new Decision(records, decision.reply());
+        return new MetadataCommandResult(records, decision.reply());
     }
 
     /** Where nobody in sync lives, the first replica that does leads, whatever it has. */
-    private static MetadataRecord withAnyLeader(ClusterImage image, PartitionRecord record, Decision decision) {
+    private static MetadataRecord withAnyLeader(
+            ClusterImage image, PartitionRecord record, MetadataCommandResult decision) {
         if (record.leader() != PartitionRecord.NO_LEADER) {
             return record;
         }
@@ -97,7 +99,8 @@ final class SimMistakenQuorum {
     }
 
     /** Whoever is back first after the loss of its tail leads, alone. */
-    private static MetadataRecord withFirstBack(ClusterImage image, PartitionRecord record, Decision decision) {
+    private static MetadataRecord withFirstBack(
+            ClusterImage image, PartitionRecord record, MetadataCommandResult decision) {
         ClusterImage after = image.apply(image.index() + 1, decision.records());
         return record.lostMembers().stream()
                 .map(LostMember::broker)
@@ -135,11 +138,11 @@ final class SimMistakenQuorum {
     }
 
     /** Whoever left the in-sync set under the old minimum stays eligible under the new one. */
-    private static Decision withoutPartitions(Decision decision) {
+    private static MetadataCommandResult withoutPartitions(MetadataCommandResult decision) {
         List<MetadataRecord> records = decision.records().stream()
                 .filter(record -> !(record instanceof PartitionRecord))
                 .toList();
-        return new Decision(records, decision.reply());
+        return new MetadataCommandResult(records, decision.reply());
     }
 
     // ---- other replicas
@@ -198,9 +201,10 @@ final class SimMistakenQuorum {
     }
 
     /** Goes back to the replicas from before, of which the first leads. */
-    private static Decision cancelled(ClusterImage image, MetadataCommand command, Decision decision) {
+    private static MetadataCommandResult cancelled(
+            ClusterImage image, MetadataCommand command, MetadataCommandResult decision) {
         if (!(command instanceof MetadataCommand.ReassignPartitions reassign)
-                || !(decision.reply().result() instanceof CommandReply.Parts parts)) {
+                || !(decision.reply().result() instanceof MetadataCommandReply.Parts parts)) {
             return decision;
         }
         List<MetadataRecord> records = new ArrayList<>(decision.records());
@@ -229,18 +233,18 @@ final class SimMistakenQuorum {
                             partition.lastUncleanEpoch(),
                             Optional.empty())));
         }
-        return new Decision(records, decision.reply());
+        return new MetadataCommandResult(records, decision.reply());
     }
 
     private interface Change {
         MetadataRecord of(PartitionRecord record);
     }
 
-    private static Decision mapped(Decision decision, Change change) {
+    private static MetadataCommandResult mapped(MetadataCommandResult decision, Change change) {
         List<MetadataRecord> records = decision.records().stream()
                 .map(record -> record instanceof PartitionRecord partition ? change.of(partition) : record)
                 .toList();
-        return new Decision(records, decision.reply());
+        return new MetadataCommandResult(records, decision.reply());
     }
 
     private static PartitionRecord changed(

@@ -11,7 +11,7 @@ import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.broker.sim.queue.SimQueues;
 import io.lograft.broker.sim.transaction.TransactionMistakes;
-import io.lograft.broker.statemachine.Driver;
+import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
@@ -132,7 +132,7 @@ final class SimMutant {
 
     // ---- effects
 
-    ReplicaEvent execute(ReplicaEffect effect, Driver.Shell<ReplicaEvent, ReplicaEffect> shell) {
+    ReplicaEvent execute(ReplicaEffect effect, StateMachineDriver.Shell<ReplicaEvent, ReplicaEffect> shell) {
         if (effect instanceof ReplicaEffect.TruncateTo && mutation == Mutation.TRUNCATION_SKIPPED) {
             return null;
         }

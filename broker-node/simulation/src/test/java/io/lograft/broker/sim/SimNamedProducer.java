@@ -3,14 +3,14 @@ package io.lograft.broker.sim;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.NamedStops;
+import io.lograft.client.core.produce.NamedProducerFailures;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
+import io.lograft.client.core.produce.PartitionSenderConfig;
+import io.lograft.client.core.produce.PartitionSenderEffect;
+import io.lograft.client.core.produce.PartitionSenderEvent;
+import io.lograft.client.core.produce.ProducedRecordCallback;
 import io.lograft.client.core.produce.ProducerBatch;
-import io.lograft.client.core.produce.RecordOutcome;
-import io.lograft.client.core.produce.SenderConfig;
-import io.lograft.client.core.produce.SenderEffect;
-import io.lograft.client.core.produce.SenderEvent;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -102,8 +102,10 @@ final class SimNamedProducer {
         private final int client;
         private final PartitionAccumulator accumulator = new PartitionAccumulator(1_024, Compression.NONE, producerId);
         private final PartitionSender sender = new PartitionSender(
-                NAME, new SenderConfig(5, 0, DELIVERY_MS, ANSWER_MS_MAX, false, true, producerId), accumulator);
-        private final NamedStops stops = new NamedStops();
+                NAME,
+                new PartitionSenderConfig(5, 0, DELIVERY_MS, ANSWER_MS_MAX, false, true, producerId),
+                accumulator);
+        private final NamedProducerFailures stops = new NamedProducerFailures();
         private final Map<Integer, SimNetwork.Pipe> pipes = new HashMap<>();
         private final boolean isCareless = cluster.mutation() == Mutation.NAMED_GOES_ON_BEHIND_A_FAILURE
                 || cluster.mutation() == Mutation.NAMED_GAP_NOT_SEEN
@@ -129,7 +131,7 @@ final class SimNamedProducer {
             for (int count = world.between(0, 8); count > 0 && (!isStopped || next < reached); count--) {
                 offer(next++);
             }
-            on(SenderEvent.Wake.INSTANCE);
+            on(PartitionSenderEvent.Wake.INSTANCE);
             boolean isIdle = waiting == 0 && isStopped && next >= reached;
             if (steps > endsAfter || stops.of(NAME) != null || stops.of(NAME.topic()) != null || isIdle) {
                 hasEnded = true;
@@ -140,7 +142,7 @@ final class SimNamedProducer {
             world.after(world.between(1, 40), this::act);
         }
 
-        /** As {@code Producer} and {@code PartitionLane} do it. */
+        /** As {@code Producer} and {@code ProducerPartitionWriter} do it. */
         private void offer(int number) {
             reached = Math.max(reached, next);
             Outcome outcome = new Outcome(this, number);
@@ -170,27 +172,28 @@ final class SimNamedProducer {
             }
         }
 
-        private void on(SenderEvent event) {
-            List<SenderEffect> effects = new ArrayList<>();
+        private void on(PartitionSenderEvent event) {
+            List<PartitionSenderEffect> effects = new ArrayList<>();
             PartitionImage known = cluster.partitionImage(partition).orElse(null);
             if (known != null && known.hasLeader()) {
-                sender.on(new SenderEvent.LeaderIs(known.leader(), known.leaderEpoch()), world.nowMs(), effects);
+                sender.on(
+                        new PartitionSenderEvent.LeaderIs(known.leader(), known.leaderEpoch()), world.nowMs(), effects);
             }
             sender.on(event, world.nowMs(), effects);
             effects.forEach(this::execute);
         }
 
-        private void execute(SenderEffect effect) {
-            if (effect instanceof SenderEffect.Send send) {
+        private void execute(PartitionSenderEffect effect) {
+            if (effect instanceof PartitionSenderEffect.Send send) {
                 send(send.batch(), send.broker(), send.leaderEpoch());
-            } else if (effect instanceof SenderEffect.Acknowledge acknowledge) {
+            } else if (effect instanceof PartitionSenderEffect.Acknowledge acknowledge) {
                 acknowledge.batch().acknowledge(acknowledge.ack());
-            } else if (effect instanceof SenderEffect.Fail fail) {
+            } else if (effect instanceof PartitionSenderEffect.Fail fail) {
                 fail.batch().fail(fail.failure());
-            } else if (effect instanceof SenderEffect.Stop stop) {
+            } else if (effect instanceof PartitionSenderEffect.Stop stop) {
                 stops.stop(NAME, stop.failure());
-            } else if (effect instanceof SenderEffect.WakeAt wake) {
-                world.after(Math.max(1, wake.timeMs() - world.nowMs()), () -> on(SenderEvent.Wake.INSTANCE));
+            } else if (effect instanceof PartitionSenderEffect.WakeAt wake) {
+                world.after(Math.max(1, wake.timeMs() - world.nowMs()), () -> on(PartitionSenderEvent.Wake.INSTANCE));
             }
         }
 
@@ -199,12 +202,12 @@ final class SimNamedProducer {
             ByteBuffer bytes = ByteBuffer.wrap(batch.bytes().clone());
             long previous =
                     cluster.mutation() == Mutation.NAMED_GOES_ON_BEHIND_A_FAILURE ? 0 : batch.previousSequence();
-            SentSequences sent = new SentSequences(batch.leavesOut() ? batch.firstSequence() : 0, previous);
+            SentSequences sent = new SentSequences(batch.hasSequenceGaps() ? batch.firstSequence() : 0, previous);
             pipes.computeIfAbsent(broker, to -> cluster.network().pipe(client, to))
                     .send(() -> arrive(batch, copy, bytes, sent, broker, leaderEpoch));
             world.after(ANSWER_MS_MAX, () -> {
                 if (!batch.isDone() && batch.correlationId() == copy) {
-                    on(new SenderEvent.StreamBroken(broker, new Failure(ErrorCode.UNAVAILABLE, "no answer")));
+                    on(new PartitionSenderEvent.StreamBroken(broker, new Failure(ErrorCode.UNAVAILABLE, "no answer")));
                 }
             });
         }
@@ -229,10 +232,10 @@ final class SimNamedProducer {
             if (isGone) {
                 return;
             }
-            on(SenderEvent.TakesGaps.INSTANCE);
+            on(PartitionSenderEvent.GapsSupported.INSTANCE);
             switch (outcome) {
                 case ProduceOutcome.Acknowledged done ->
-                    on(new SenderEvent.Acknowledged(
+                    on(new PartitionSenderEvent.Acknowledged(
                             batch,
                             new BatchAck(
                                     NAME,
@@ -243,13 +246,13 @@ final class SimNamedProducer {
                                     done.replicasFlushed(),
                                     done.duplicate())));
                 case ProduceOutcome.Refused refused ->
-                    on(new SenderEvent.Refused(batch, copy, new Failure(refused.code(), refused.message())));
+                    on(new PartitionSenderEvent.Refused(batch, copy, new Failure(refused.code(), refused.message())));
             }
         }
     }
 
     /** What a run is told of a record. */
-    private final class Outcome implements RecordOutcome {
+    private final class Outcome implements ProducedRecordCallback {
         private final Run of;
         private final int number;
 

@@ -4,20 +4,20 @@ import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.ReplicaDefaults;
-import io.lograft.broker.cluster.SessionConfig;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.controller.SimulatedController;
 import io.lograft.broker.health.HealthSettings;
-import io.lograft.broker.host.LogStorages;
+import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.config.TailBudget;
-import io.lograft.broker.log.config.TailConfig;
+import io.lograft.broker.log.config.LogTailCacheBudget;
+import io.lograft.broker.log.config.LogTailCacheConfig;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.io.DiskTimer;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.sim.queue.SimQueueHost;
@@ -44,7 +44,10 @@ import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One life of a broker: the real {@link ClusterMember} and controller, on simulated threads, disks and channels. */
+/**
+ * One life of a broker: the real {@link BrokerReplicationStack} and controller, on simulated threads, disks and
+ * channels.
+ */
 public final class SimProcess implements SimThreads.Processor {
     private static final String HOST = "sim";
     private static final List<VoterAddress> VOTERS = IntStream.rangeClosed(1, SimQuorum.VOTERS)
@@ -62,9 +65,9 @@ public final class SimProcess implements SimThreads.Processor {
     private final SimWorld world;
     private final SimMachine machine;
     private final SimThreads threads;
-    private final LogStorages storages;
+    private final LockedLogDirectories storages;
     private final ProcessWatch watch;
-    private final ClusterMember member;
+    private final BrokerReplicationStack member;
     private final Optional<SimFront> front;
     private final Optional<SimTransactionHost> transactions;
     private final Optional<SimQueueHost> queues;
@@ -84,13 +87,14 @@ public final class SimProcess implements SimThreads.Processor {
         this.world = cluster.world();
         this.machine = machine;
         threads = new SimThreads(world, this);
-        storages = LogStorages.open(brokerId(), List.copyOf(machine.storage().disks()));
+        storages = LockedLogDirectories.open(
+                brokerId(), List.copyOf(machine.storage().disks()));
         watch = new ProcessWatch(cluster, this);
         // A broker's port is its id.
         Dialer dialer = (host, port) -> new SimChannel(cluster, this, port);
-        member = new ClusterMember(
+        member = new BrokerReplicationStack(
                 settings(),
-                new ClusterMember.Environment(
+                new BrokerReplicationStack.Environment(
                         threads,
                         machine.clock(),
                         dialer,
@@ -98,7 +102,7 @@ public final class SimProcess implements SimThreads.Processor {
                         BrokerMetrics.NONE,
                         (voters, stalled) -> {},
                         cause -> fatal = cause),
-                cluster.tenant().isPresent() ? ClusterMember.Interceptors.NONE : watch.interceptors());
+                cluster.tenant().isPresent() ? BrokerReplicationStack.Interceptors.NONE : watch.interceptors());
         front = cluster.tenant().isPresent() ? Optional.empty() : Optional.of(new SimFront(cluster, this));
         transactions =
                 cluster.hasTransactions() ? Optional.of(new SimTransactionHost(cluster, this)) : Optional.empty();
@@ -130,14 +134,15 @@ public final class SimProcess implements SimThreads.Processor {
         }
     }
 
-    private ClusterMember.Settings settings() {
+    private BrokerReplicationStack.Settings settings() {
         // A room of its own: other clusters in this JVM must not change the course of a seed.
         LogConfig log = LogConfig.DEFAULTS
                 .withSegmentBytes(2_048)
                 .withIndexIntervalBytes(256)
-                .withTail(new TailConfig(TAIL_BYTES_MAX, TailConfig.DEFAULTS.age(), new TailBudget(2 * TAIL_BYTES_MAX)))
+                .withTail(new LogTailCacheConfig(
+                        TAIL_BYTES_MAX, LogTailCacheConfig.DEFAULTS.age(), new LogTailCacheBudget(2 * TAIL_BYTES_MAX)))
                 .withCleanup(cluster.cleanup());
-        SessionConfig session = new SessionConfig(
+        BrokerSessionConfig session = new BrokerSessionConfig(
                 brokerId(),
                 () -> new UUID(world.nextLong(), id()),
                 new BrokerAddress(HOST, id(), ""),
@@ -145,8 +150,8 @@ public final class SimProcess implements SimThreads.Processor {
                 storages::registration,
                 storages.clusterId(),
                 VOTERS,
-                SessionConfig.Limits.STANDARD);
-        return new ClusterMember.Settings(
+                BrokerSessionConfig.Limits.STANDARD);
+        return new BrokerReplicationStack.Settings(
                 session,
                 new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20), TierConfig.DEFAULTS),
                 cluster.readsFromFollowers()
@@ -155,9 +160,10 @@ public final class SimProcess implements SimThreads.Processor {
                 world.between(1, 2),
                 // A few blocks fill a half, so that the journal is reused all the time, and often has no room.
                 cluster.hasJournals()
-                        ? new JournalConfig(id() * LogJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)
+                        ? new JournalConfig(id() * WriteAheadJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)
                         : new JournalConfig(0),
-                new ClusterMember.Upkeep(2, world.between(300, 5_000), 1_000, Long.MAX_VALUE, cluster.scrub()));
+                new BrokerReplicationStack.Maintenance(
+                        2, world.between(300, 5_000), 1_000, Long.MAX_VALUE, cluster.scrub()));
     }
 
     // ---- its threads
@@ -325,11 +331,11 @@ public final class SimProcess implements SimThreads.Processor {
         return threads;
     }
 
-    LogStorages storages() {
+    LockedLogDirectories storages() {
         return storages;
     }
 
-    public ClusterMember member() {
+    public BrokerReplicationStack member() {
         return member;
     }
 

@@ -1,12 +1,12 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.ReplicaAssignment;
-import io.lograft.metadata.control.Decision;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.UncleanElection;
@@ -28,7 +28,8 @@ public final class SimQuorum {
     private static final String CLUSTER = "sim";
     static final int VOTERS = 3;
     private static final int LATE_MS_MAX = 4_000;
-    private static final CommandReply UNKNOWN = CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the term has ended");
+    private static final MetadataCommandReply UNKNOWN =
+            MetadataCommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "the term has ended");
     private static final long CHECK_MS = 50;
 
     private final SimCluster cluster;
@@ -49,7 +50,7 @@ public final class SimQuorum {
     private long electedFromMs;
     private long slowUntilMs;
 
-    private record Submitted(MetadataCommand command, CompletableFuture<CommandReply> reply) {}
+    private record Submitted(MetadataCommand command, CompletableFuture<MetadataCommandReply> reply) {}
 
     SimQuorum(SimCluster cluster) {
         this.cluster = cluster;
@@ -173,8 +174,8 @@ public final class SimQuorum {
     // ---- commands
 
     /** Commands are carried out in their order, unless the term ends first; a proposal may also come late, or twice. */
-    CompletableFuture<CommandReply> submit(int inTerm, MetadataCommand command) {
-        CompletableFuture<CommandReply> reply = new CompletableFuture<>();
+    CompletableFuture<MetadataCommandReply> submit(int inTerm, MetadataCommand command) {
+        CompletableFuture<MetadataCommandReply> reply = new CompletableFuture<>();
         boolean isLate =
                 (command instanceof MetadataCommand.AlterIsr || command instanceof MetadataCommand.CommitRemoteLog)
                         && world.chance(0.15);
@@ -209,13 +210,13 @@ public final class SimQuorum {
     }
 
     /** An administrator's command; empty where there is no controller. */
-    public Optional<CommandReply> administer(MetadataCommand command) {
+    public Optional<MetadataCommandReply> administer(MetadataCommand command) {
         return current == null || cluster.isLost() ? Optional.empty() : Optional.of(carryOut(command));
     }
 
-    private CommandReply carryOut(MetadataCommand command) {
+    private MetadataCommandReply carryOut(MetadataCommand command) {
         long index = ++lastIndex;
-        Decision decision = mistakes.decide(image, index, distortion.apply(command));
+        MetadataCommandResult decision = mistakes.decide(image, index, distortion.apply(command));
         List<MetadataRecord> records = decision.records();
         ClusterImage before = image;
         image = records.isEmpty() ? image : image.apply(index, records);

@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -124,7 +124,7 @@ public final class SimReplicaLog {
 
     private static ByteBuffer bytes(PartitionLog log, long offset, int maxBytes) {
         try {
-            if (!(log.read(offset, maxBytes, Long.MAX_VALUE) instanceof LogRead.Batches read)) {
+            if (!(log.read(offset, maxBytes, Long.MAX_VALUE) instanceof LogReadResult.Batches read)) {
                 throw new SimulationFailure("R6 broken: " + log.name() + " has no offset " + offset);
             }
             ByteBuffer all = ByteBuffer.allocate(read.sizeBytes());

@@ -1,8 +1,8 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.controller.Quorum;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -64,7 +64,7 @@ final class SimVoter implements Quorum {
     }
 
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         return quorum.submit(term, command);
     }
 
@@ -92,17 +92,17 @@ final class SimVoter implements Quorum {
     }
 
     @Override
-    public CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         throw new UnsupportedOperationException("voters are fixed");
     }
 
     @Override
-    public CompletableFuture<CommandReply> transferTo(Voter voter, long timeoutMs) {
+    public CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs) {
         throw new UnsupportedOperationException("only faults change the controller");
     }
 
     @Override
-    public CompletableFuture<Boolean> handOver(long timeoutMs) {
+    public CompletableFuture<Boolean> transferLeadership(long timeoutMs) {
         return CompletableFuture.completedFuture(quorum.handOver(term));
     }
 }

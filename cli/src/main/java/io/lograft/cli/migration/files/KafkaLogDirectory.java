@@ -1,6 +1,6 @@
 package io.lograft.cli.migration.files;
 
-import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.Reader;
@@ -32,13 +32,13 @@ public final class KafkaLogDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lock;
     private final String clusterId;
-    private final SourceJournals journals;
-    private final List<LogCopy> copies = new ArrayList<>();
+    private final ImportJournalReader journals;
+    private final List<KafkaReplicaFiles> copies = new ArrayList<>();
 
     private KafkaLogDirectory(Path path, FileChannel lock) throws IOException {
         this.path = path;
         this.lock = lock;
-        this.journals = new SourceJournals(path);
+        this.journals = new ImportJournalReader(path);
         this.clusterId = properties(path.resolve("meta.properties")).getProperty("cluster.id", "");
     }
 
@@ -114,10 +114,10 @@ public final class KafkaLogDirectory implements AutoCloseable {
         }
     }
 
-    private LogCopy copy(Path directory, TopicPartition partition, Map<TopicPartition, Long> starts)
+    private KafkaReplicaFiles copy(Path directory, TopicPartition partition, Map<TopicPartition, Long> starts)
             throws IOException {
         List<Path> segments;
-        List<JournalMark> marks;
+        List<JournaledSegmentMark> marks;
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> all = files.sorted().toList();
             for (Path file : all) {
@@ -126,20 +126,20 @@ public final class KafkaLogDirectory implements AutoCloseable {
                             file + " was left by a compaction that did not end; let Kafka start and stop once");
                 }
             }
-            marks = JournalMark.among(
+            marks = JournaledSegmentMark.among(
                     all.stream().map(file -> file.getFileName().toString()).toList());
             segments = all.stream()
                     .filter(file ->
                             SEGMENT.matcher(file.getFileName().toString()).matches())
                     .toList();
         }
-        Map<Path, SegmentOverlay> overlays = new HashMap<>();
+        Map<Path, JournalSegmentOverlay> overlays = new HashMap<>();
         for (Path segment : segments) {
             overlays.put(segment, journals.overlayOf(segment, marks));
         }
-        long firstOffset = segments.isEmpty() ? 0 : LogCopy.baseOffset(segments.get(0));
+        long firstOffset = segments.isEmpty() ? 0 : KafkaReplicaFiles.baseOffset(segments.get(0));
         Properties metadata = properties(directory.resolve("partition.metadata"));
-        return new LogCopy(
+        return new KafkaReplicaFiles(
                 directory,
                 partition,
                 metadata.getProperty("topic_id", ""),
@@ -148,7 +148,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
                 lastEpoch(directory),
                 metadata.containsKey("flush_mode"),
                 overlays,
-                !journals.areWholeFor(marks, segments));
+                !journals.areIntactFor(marks, segments));
     }
 
     /**
@@ -194,7 +194,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
     }
 
     /** One for each partition that has files here, Kafka's own topics included. */
-    public List<LogCopy> copies() {
+    public List<KafkaReplicaFiles> copies() {
         return List.copyOf(copies);
     }
 

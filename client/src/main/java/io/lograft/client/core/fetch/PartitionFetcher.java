@@ -36,9 +36,9 @@ public final class PartitionFetcher {
         READING
     }
 
-    private final LogEdge outOfRange;
-    private final RackFollower follower = new RackFollower();
-    private final ReadFailures readFailures = new ReadFailures();
+    private final LogStartOrEnd outOfRange;
+    private final RackFollowerSelector follower = new RackFollowerSelector();
+    private final FetchFailureTracker readFailures = new FetchFailureTracker();
     private State state = State.IDLE;
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
@@ -59,7 +59,7 @@ public final class PartitionFetcher {
      * @param outOfRange the reset target for an offset that is out of range; null to report the error
      * @param firstNumber above all numbers that readers of the same partition had before, as their data may still come
      */
-    public PartitionFetcher(LogEdge outOfRange, long firstNumber) {
+    public PartitionFetcher(LogStartOrEnd outOfRange, long firstNumber) {
         this.outOfRange = outOfRange;
         this.number = firstNumber;
     }
@@ -75,40 +75,40 @@ public final class PartitionFetcher {
     }
 
     /** Handles an event, and adds the resulting actions to {@code effects}. */
-    public void on(ReaderEvent event, long nowMs, List<ReaderEffect> effects) {
-        if (event instanceof ReaderEvent.LeaderIs leaderIs) {
+    public void on(PartitionFetcherEvent event, long nowMs, List<PartitionFetcherEffect> effects) {
+        if (event instanceof PartitionFetcherEvent.LeaderIs leaderIs) {
             onLeader(leaderIs, effects);
-        } else if (event instanceof ReaderEvent.Seek seek) {
+        } else if (event instanceof PartitionFetcherEvent.Seek seek) {
             readFailures.clear();
             startAt(seek.offset(), seek.lastReadEpoch(), effects);
-        } else if (event instanceof ReaderEvent.SeekTo seekTo) {
+        } else if (event instanceof PartitionFetcherEvent.SeekTo seekTo) {
             lookUp(seekTo.place(), effects);
-        } else if (event instanceof ReaderEvent.Found found) {
+        } else if (event instanceof PartitionFetcherEvent.Found found) {
             onFound(found, effects);
-        } else if (event instanceof ReaderEvent.NotFound notFound && notFound.number() == number) {
+        } else if (event instanceof PartitionFetcherEvent.NotFound notFound && notFound.number() == number) {
             onNotFound(notFound.failure());
-        } else if (event instanceof ReaderEvent.Fetched fetched) {
+        } else if (event instanceof PartitionFetcherEvent.Fetched fetched) {
             onFetched(fetched);
-        } else if (event instanceof ReaderEvent.Refused refused) {
+        } else if (event instanceof PartitionFetcherEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof ReaderEvent.StreamBroken broken) {
+        } else if (event instanceof PartitionFetcherEvent.StreamBroken broken) {
             onStreamBroken(broken, nowMs, effects);
-        } else if (event instanceof ReaderEvent.Pause) {
+        } else if (event instanceof PartitionFetcherEvent.Pause) {
             stop(State.IDLE, effects);
             readFailures.paused(nowMs);
             wakeWhenFailureExpires(nowMs, effects);
-        } else if (event instanceof ReaderEvent.Resume resume) {
+        } else if (event instanceof PartitionFetcherEvent.Resume resume) {
             startAt(resume.offset(), lastReadEpoch, effects);
         }
         checkInvariant(effects);
         assignIfPossible(nowMs, effects);
     }
 
-    private void checkInvariant(List<ReaderEffect> effects) {
+    private void checkInvariant(List<PartitionFetcherEffect> effects) {
         if ((state == State.READING) != (assignedTo != NO_LEADER)) {
             Failure violation = ClientInvariants.violation("a fetcher is " + state + " with broker " + assignedTo);
             stop(State.IDLE, effects);
-            effects.add(new ReaderEffect.Report(violation));
+            effects.add(new PartitionFetcherEffect.Report(violation));
         }
     }
 
@@ -116,11 +116,11 @@ public final class PartitionFetcher {
         return state == State.READING && assignedTo == broker;
     }
 
-    private void onLeader(ReaderEvent.LeaderIs now, List<ReaderEffect> effects) {
+    private void onLeader(PartitionFetcherEvent.LeaderIs now, List<PartitionFetcherEffect> effects) {
         if (now.epoch() < leaderEpoch) {
             return;
         }
-        follower.named(now.follower());
+        follower.setFollower(now.follower());
         if (now.broker() == leader && now.epoch() == leaderEpoch) {
             return;
         }
@@ -138,22 +138,22 @@ public final class PartitionFetcher {
         }
     }
 
-    private void startAt(long newOffset, int newLastReadEpoch, List<ReaderEffect> effects) {
+    private void startAt(long newOffset, int newLastReadEpoch, List<PartitionFetcherEffect> effects) {
         stop(State.WAITING, effects);
         offset = newOffset;
         lastReadEpoch = newLastReadEpoch;
         blockedUntilMs = Long.MIN_VALUE;
     }
 
-    private void lookUp(LogPlace place, List<ReaderEffect> effects) {
+    private void lookUp(SeekTarget place, List<PartitionFetcherEffect> effects) {
         stop(State.LOOKING_UP, effects);
         readFailures.clear();
-        effects.add(new ReaderEffect.LookUp(place, number));
+        effects.add(new PartitionFetcherEffect.LookUp(place, number));
     }
 
-    private void onFound(ReaderEvent.Found found, List<ReaderEffect> effects) {
+    private void onFound(PartitionFetcherEvent.Found found, List<PartitionFetcherEffect> effects) {
         if (state == State.LOOKING_UP && found.number() == number) {
-            effects.add(new ReaderEffect.Positioned(found.offset()));
+            effects.add(new PartitionFetcherEffect.Positioned(found.offset()));
             readFailures.clear();
             startAt(found.offset(), -1, effects);
         }
@@ -168,7 +168,7 @@ public final class PartitionFetcher {
         }
     }
 
-    private void onFetched(ReaderEvent.Fetched fetched) {
+    private void onFetched(PartitionFetcherEvent.Fetched fetched) {
         if (state == State.READING && fetched.number() == number) {
             offset = Math.max(offset, fetched.nextOffset());
             lastReadEpoch = fetched.lastEpoch();
@@ -180,7 +180,7 @@ public final class PartitionFetcher {
         }
     }
 
-    private void onRefused(ReaderEvent.Refused refused, long nowMs, List<ReaderEffect> effects) {
+    private void onRefused(PartitionFetcherEvent.Refused refused, long nowMs, List<PartitionFetcherEffect> effects) {
         if (state != State.READING || refused.number() != number) {
             return;
         }
@@ -196,21 +196,22 @@ public final class PartitionFetcher {
             readFailures.clear();
         }
         if (code == ErrorCode.OFFSET_OUT_OF_RANGE && outOfRange != null) {
-            lookUp(LogPlace.at(outOfRange), effects);
+            lookUp(SeekTarget.at(outOfRange), effects);
         } else if (code.isRetriable() || code.isDenial()) {
             if (code.isDenial() && nowMs >= nextDenialMs) {
                 nextDenialMs = nowMs + DENIAL_AGAIN_MS;
-                effects.add(new ReaderEffect.Report(refused.failure()));
+                effects.add(new PartitionFetcherEffect.Report(refused.failure()));
             }
             state = State.WAITING;
             backOff(nowMs, effects);
         } else {
             stop(State.IDLE, effects);
-            effects.add(new ReaderEffect.Report(refused.failure()));
+            effects.add(new PartitionFetcherEffect.Report(refused.failure()));
         }
     }
 
-    private void onStreamBroken(ReaderEvent.StreamBroken broken, long nowMs, List<ReaderEffect> effects) {
+    private void onStreamBroken(
+            PartitionFetcherEvent.StreamBroken broken, long nowMs, List<PartitionFetcherEffect> effects) {
         if (!readsAt(broken.broker())) {
             return;
         }
@@ -224,40 +225,40 @@ public final class PartitionFetcher {
         }
     }
 
-    private void leaveFollower(long nowMs, List<ReaderEffect> effects) {
+    private void leaveFollower(long nowMs, List<PartitionFetcherEffect> effects) {
         assignedTo = NO_LEADER;
         state = State.WAITING;
-        effects.add(new ReaderEffect.WakeAt(follower.failed(nowMs)));
+        effects.add(new PartitionFetcherEffect.WakeAt(follower.failed(nowMs)));
     }
 
-    private void backOff(long nowMs, List<ReaderEffect> effects) {
+    private void backOff(long nowMs, List<PartitionFetcherEffect> effects) {
         failures++;
         blockedUntilMs = nowMs + Backoff.REQUESTS.delayMs(failures);
-        effects.add(new ReaderEffect.WakeAt(blockedUntilMs));
+        effects.add(new PartitionFetcherEffect.WakeAt(blockedUntilMs));
         wakeWhenFailureExpires(nowMs, effects);
         if (failures % FAILURES_TO_SUSPECT == 0) {
-            effects.add(new ReaderEffect.SuspectBroker(leader));
+            effects.add(new PartitionFetcherEffect.SuspectBroker(leader));
         }
     }
 
     /** If the next attempt works and no records come, only the time shows that the failure is over. */
-    private void wakeWhenFailureExpires(long nowMs, List<ReaderEffect> effects) {
+    private void wakeWhenFailureExpires(long nowMs, List<PartitionFetcherEffect> effects) {
         if (readFailure(nowMs) != null) {
-            effects.add(new ReaderEffect.WakeAt(nowMs + ReadFailures.RECOVERED_MS));
+            effects.add(new PartitionFetcherEffect.WakeAt(nowMs + FetchFailureTracker.RECOVERED_MS));
         }
     }
 
     /** Ends the present assignment; batches still in flight are dropped by their number. */
-    private void stop(State next, List<ReaderEffect> effects) {
+    private void stop(State next, List<PartitionFetcherEffect> effects) {
         if (assignedTo != NO_LEADER) {
-            effects.add(new ReaderEffect.Unassign(assignedTo));
+            effects.add(new PartitionFetcherEffect.Unassign(assignedTo));
             assignedTo = NO_LEADER;
         }
         number++;
         state = next;
     }
 
-    private void assignIfPossible(long nowMs, List<ReaderEffect> effects) {
+    private void assignIfPossible(long nowMs, List<PartitionFetcherEffect> effects) {
         if (leader == NO_LEADER) {
             return;
         }
@@ -269,7 +270,7 @@ public final class PartitionFetcher {
             number++;
             assignedTo = source;
             state = State.READING;
-            effects.add(new ReaderEffect.Assign(source, offset, leaderEpoch, lastReadEpoch, number));
+            effects.add(new PartitionFetcherEffect.Assign(source, offset, leaderEpoch, lastReadEpoch, number));
         }
     }
 }

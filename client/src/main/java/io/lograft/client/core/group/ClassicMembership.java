@@ -34,7 +34,7 @@ import java.util.TreeSet;
  *
  * <p>Owned by: client loop.
  */
-public final class ClassicMembership extends MemberLifecycle {
+public final class ClassicMembership extends GroupMemberLifecycle {
 
     private final List<Assignor> assignors;
     private final boolean isCooperative;
@@ -43,9 +43,9 @@ public final class ClassicMembership extends MemberLifecycle {
     private ClusterView view = ClusterView.EMPTY;
     private String memberId = "";
     private int generation = NO_EPOCH;
-    private long stay = 1;
+    private long incarnation = 1;
     private final Map<TopicPartition, PartitionId> owned = new TreeMap<>();
-    private final Set<PartitionId> givingUp = new TreeSet<>();
+    private final Set<PartitionId> revoking = new TreeSet<>();
     /** Assigned, but not known to the metadata yet. */
     private final Set<TopicPartition> unknown = new TreeSet<>();
     /** Partitions that the last join claimed, and that its answer showed to be lost. */
@@ -58,7 +58,7 @@ public final class ClassicMembership extends MemberLifecycle {
     private Map<String, TopicShape> assignedTopics;
 
     private Set<String> groupTopics = Set.of();
-    private AssignmentQuery question = AssignmentQuery.NONE;
+    private AssignmentQuery assignmentQuery = AssignmentQuery.NONE;
     /** The assignments that the sync sends to the coordinator. */
     private Map<String, List<TopicPartition>> assignments = Map.of();
 
@@ -100,20 +100,20 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     @Override
-    void onProtocolEvent(MemberEvent event, long nowMs, List<MemberEffect> effects) {
-        if (event instanceof MemberEvent.Joined joined) {
+    void onProtocolEvent(GroupMemberEvent event, long nowMs, List<GroupMemberEffect> effects) {
+        if (event instanceof GroupMemberEvent.Joined joined) {
             onJoined(joined, nowMs, effects);
-        } else if (event instanceof MemberEvent.Synced synced) {
+        } else if (event instanceof GroupMemberEvent.Synced synced) {
             onSynced(synced, nowMs, effects);
-        } else if (event instanceof MemberEvent.Accepted accepted) {
+        } else if (event instanceof GroupMemberEvent.Accepted accepted) {
             onAccepted(accepted, nowMs, effects);
-        } else if (event instanceof MemberEvent.Described described) {
+        } else if (event instanceof GroupMemberEvent.Described described) {
             onDescribed(described, nowMs, effects);
-        } else if (event instanceof MemberEvent.Refused refused) {
+        } else if (event instanceof GroupMemberEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof MemberEvent.GaveUp gaveUp) {
-            onGaveUp(gaveUp, nowMs);
-        } else if (event instanceof MemberEvent.ViewChanged changed) {
+        } else if (event instanceof GroupMemberEvent.RevocationCompleted completed) {
+            onRevocationCompleted(completed, nowMs);
+        } else if (event instanceof GroupMemberEvent.ViewChanged changed) {
             view = changed.view();
             assignKnown(effects);
             rejoinIfOutdated(nowMs, effects);
@@ -121,7 +121,7 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     @Override
-    void onResubscribed(long nowMs, List<MemberEffect> effects) {
+    void onResubscribed(long nowMs, List<GroupMemberEffect> effects) {
         // In the other states the subscription is compared once the member is stable.
         if (state == State.STABLE) {
             rejoin(nowMs, effects);
@@ -137,7 +137,7 @@ public final class ClassicMembership extends MemberLifecycle {
 
     /** Leaves the group. A static member sends no request, and keeps its place until its session expires. */
     @Override
-    void leave(long nowMs, List<MemberEffect> effects) {
+    void leave(long nowMs, List<GroupMemberEffect> effects) {
         boolean isJoining = state == State.JOINING && memberId.isEmpty();
         forgetAssignment();
         generation = NO_EPOCH;
@@ -149,14 +149,14 @@ public final class ClassicMembership extends MemberLifecycle {
         } // Else: the coordinator is about to tell the id to leave with.
     }
 
-    private void left(long nowMs, List<MemberEffect> effects) {
+    private void left(long nowMs, List<GroupMemberEffect> effects) {
         memberId = "";
         finishLeaving(nowMs, effects);
     }
 
     // ---- joining
 
-    private void onJoined(MemberEvent.Joined joined, long nowMs, List<MemberEffect> effects) {
+    private void onJoined(GroupMemberEvent.Joined joined, long nowMs, List<GroupMemberEffect> effects) {
         if (!requests.awaits(joined.number())) {
             return;
         }
@@ -173,7 +173,7 @@ public final class ClassicMembership extends MemberLifecycle {
             generation = joined.generation();
             state = State.SYNCING;
             assignedTopics = null;
-            question = AssignmentQuery.NONE;
+            assignmentQuery = AssignmentQuery.NONE;
             assignments = Map.of();
             if (joined.leaderId().equals(memberId)) {
                 assign(joined);
@@ -182,11 +182,11 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     /** Computes the group's assignment as its leader. */
-    private void assign(MemberEvent.Joined joined) {
+    private void assign(GroupMemberEvent.Joined joined) {
         groupTopics = new TreeSet<>();
         joined.members().values().forEach(member -> groupTopics.addAll(member.topics()));
         if (joined.skipsAssignment()) {
-            question = AssignmentQuery.DUE;
+            assignmentQuery = AssignmentQuery.DUE;
             return;
         }
         assignedTopics = shapesOf(groupTopics);
@@ -209,14 +209,14 @@ public final class ClassicMembership extends MemberLifecycle {
         return seen;
     }
 
-    private void onSynced(MemberEvent.Synced synced, long nowMs, List<MemberEffect> effects) {
+    private void onSynced(GroupMemberEvent.Synced synced, long nowMs, List<GroupMemberEffect> effects) {
         if (!requests.awaits(synced.number()) || state != State.SYNCING) {
             return;
         }
         state = State.STABLE;
         requests.stopWaiting();
         requests.resetBackoff();
-        requests.sendAt(question == AssignmentQuery.DUE ? nowMs : nowMs + heartbeatMs);
+        requests.sendAt(assignmentQuery == AssignmentQuery.DUE ? nowMs : nowMs + heartbeatMs);
         unknown.clear();
         unknown.addAll(synced.partitions());
         Set<PartitionId> kept = new HashSet<>();
@@ -234,20 +234,20 @@ public final class ClassicMembership extends MemberLifecycle {
         rejoinIfOutdated(nowMs, effects);
     }
 
-    private void revoke(Set<PartitionId> partitions, List<MemberEffect> effects) {
+    private void revoke(Set<PartitionId> partitions, List<GroupMemberEffect> effects) {
         Set<PartitionId> fresh = new TreeSet<>(partitions);
-        fresh.removeAll(givingUp);
-        givingUp.addAll(fresh);
+        fresh.removeAll(revoking);
+        revoking.addAll(fresh);
         if (!fresh.isEmpty()) {
-            effects.add(new MemberEffect.Revoke(stay, fresh));
+            effects.add(new GroupMemberEffect.Revoke(incarnation, fresh));
         }
     }
 
-    private void assignKnown(List<MemberEffect> effects) {
+    private void assignKnown(List<GroupMemberEffect> effects) {
         Set<PartitionId> added = new TreeSet<>();
         for (TopicPartition partition : List.copyOf(unknown)) {
             Optional<PartitionId> id = idOf(partition);
-            boolean isGoing = owned.containsKey(partition) && givingUp.contains(owned.get(partition));
+            boolean isGoing = owned.containsKey(partition) && revoking.contains(owned.get(partition));
             if (id.isPresent() && !isGoing) {
                 unknown.remove(partition);
                 if (!id.get().equals(owned.put(partition, id.get()))) {
@@ -256,7 +256,7 @@ public final class ClassicMembership extends MemberLifecycle {
             }
         }
         if (!added.isEmpty()) {
-            effects.add(new MemberEffect.Assign(stay, added));
+            effects.add(new GroupMemberEffect.Assign(incarnation, added));
         }
     }
 
@@ -278,7 +278,7 @@ public final class ClassicMembership extends MemberLifecycle {
         return topics;
     }
 
-    private void rejoinIfOutdated(long nowMs, List<MemberEffect> effects) {
+    private void rejoinIfOutdated(long nowMs, List<GroupMemberEffect> effects) {
         boolean isOutdated = state == State.STABLE
                 && !isJoinDue
                 && (!topics().equals(joinedTopics)
@@ -289,7 +289,7 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     /** Revokes the partitions that a rebalance requires, and then rejoins. */
-    private void rejoin(long nowMs, List<MemberEffect> effects) {
+    private void rejoin(long nowMs, List<GroupMemberEffect> effects) {
         isJoinDue = true;
         Set<String> topics = topics();
         Set<PartitionId> going = new TreeSet<>();
@@ -303,28 +303,28 @@ public final class ClassicMembership extends MemberLifecycle {
     }
 
     private void joinIfReady(long nowMs) {
-        if (isJoinDue && givingUp.isEmpty() && state == State.STABLE) {
+        if (isJoinDue && revoking.isEmpty() && state == State.STABLE) {
             join(nowMs);
         }
     }
 
-    private void onGaveUp(MemberEvent.GaveUp gaveUp, long nowMs) {
-        if (gaveUp.stay() != stay) {
+    private void onRevocationCompleted(GroupMemberEvent.RevocationCompleted completed, long nowMs) {
+        if (completed.incarnation() != incarnation) {
             return;
         }
-        owned.values().removeAll(gaveUp.partitions());
-        givingUp.removeAll(gaveUp.partitions());
+        owned.values().removeAll(completed.partitions());
+        revoking.removeAll(completed.partitions());
         joinIfReady(nowMs);
     }
 
-    private void onAccepted(MemberEvent.Accepted accepted, long nowMs, List<MemberEffect> effects) {
+    private void onAccepted(GroupMemberEvent.Accepted accepted, long nowMs, List<GroupMemberEffect> effects) {
         if (!requests.awaits(accepted.number())) {
             return;
         }
         requests.stopWaiting();
         requests.resetBackoff();
         requests.sendAt(nowMs + heartbeatMs);
-        question = question == AssignmentQuery.FAILED ? AssignmentQuery.DUE : question;
+        assignmentQuery = assignmentQuery == AssignmentQuery.FAILED ? AssignmentQuery.DUE : assignmentQuery;
         if (state == State.LEAVING) {
             left(nowMs, effects);
         }
@@ -334,11 +334,11 @@ public final class ClassicMembership extends MemberLifecycle {
      * Rejoins if the existing assignment does not match the topics. They may have changed after the previous leader
      * died.
      */
-    private void onDescribed(MemberEvent.Described described, long nowMs, List<MemberEffect> effects) {
+    private void onDescribed(GroupMemberEvent.Described described, long nowMs, List<GroupMemberEffect> effects) {
         if (!requests.awaits(described.number())) {
             return;
         }
-        question = AssignmentQuery.NONE;
+        assignmentQuery = AssignmentQuery.NONE;
         requests.resetBackoff();
         requests.sendNow(nowMs);
         Map<String, Integer> counts = new HashMap<>();
@@ -348,13 +348,13 @@ public final class ClassicMembership extends MemberLifecycle {
         rejoinIfOutdated(nowMs, effects);
     }
 
-    private void onRefused(MemberEvent.Refused refused, long nowMs, List<MemberEffect> effects) {
+    private void onRefused(GroupMemberEvent.Refused refused, long nowMs, List<GroupMemberEffect> effects) {
         if (!requests.awaits(refused.number())) {
             return;
         }
         requests.stopWaiting();
-        if (question == AssignmentQuery.IN_FLIGHT) {
-            question = AssignmentQuery.FAILED;
+        if (assignmentQuery == AssignmentQuery.IN_FLIGHT) {
+            assignmentQuery = AssignmentQuery.FAILED;
             requests.sendAt(nowMs);
             return;
         }
@@ -379,7 +379,7 @@ public final class ClassicMembership extends MemberLifecycle {
         }
     }
 
-    private void expelled(ErrorCode code, long nowMs, List<MemberEffect> effects) {
+    private void expelled(ErrorCode code, long nowMs, List<GroupMemberEffect> effects) {
         boolean isRepeated = state == State.JOINING;
         if (code == ErrorCode.UNKNOWN_MEMBER) {
             memberId = "";
@@ -391,58 +391,60 @@ public final class ClassicMembership extends MemberLifecycle {
         }
     }
 
-    private void fail(Failure failure, List<MemberEffect> effects) {
+    private void fail(Failure failure, List<GroupMemberEffect> effects) {
         loseAll(effects);
         state = State.OUT;
         memberId = "";
-        effects.add(new MemberEffect.Fail(failure));
+        effects.add(new GroupMemberEffect.Fail(failure));
     }
 
     @Override
-    void loseAll(List<MemberEffect> effects) {
+    void loseAll(List<GroupMemberEffect> effects) {
         if (!owned.isEmpty()) {
-            effects.add(new MemberEffect.Lose(new TreeSet<>(owned.values())));
+            effects.add(new GroupMemberEffect.Lose(new TreeSet<>(owned.values())));
         }
         generation = NO_EPOCH;
         forgetAssignment();
     }
 
     private void forgetAssignment() {
-        stay++;
+        incarnation++;
         owned.clear();
-        givingUp.clear();
+        revoking.clear();
         unknown.clear();
         isJoinDue = false;
         assignedTopics = null;
-        question = AssignmentQuery.NONE;
+        assignmentQuery = AssignmentQuery.NONE;
     }
 
     // ---- sending
 
     @Override
-    MemberEffect nextRequest(long number, long nowMs) {
-        ClassicCall call = switch (state) {
+    GroupMemberEffect nextRequest(long number, long nowMs) {
+        ClassicGroupRequest call = switch (state) {
             case JOINING -> joinCall();
-            case SYNCING -> new ClassicCall.Sync(generation, memberId, assignments);
-            case LEAVING -> new ClassicCall.Leave(memberId);
+            case SYNCING -> new ClassicGroupRequest.Sync(generation, memberId, assignments);
+            case LEAVING -> new ClassicGroupRequest.Leave(memberId);
             default ->
-                question == AssignmentQuery.DUE
-                        ? new ClassicCall.Describe()
-                        : new ClassicCall.Heartbeat(generation, memberId);
+                assignmentQuery == AssignmentQuery.DUE
+                        ? new ClassicGroupRequest.Describe()
+                        : new ClassicGroupRequest.Heartbeat(generation, memberId);
         };
-        question = call instanceof ClassicCall.Describe ? AssignmentQuery.IN_FLIGHT : question;
-        return new MemberEffect.Call(number, call);
+        assignmentQuery = call instanceof ClassicGroupRequest.Describe ? AssignmentQuery.IN_FLIGHT : assignmentQuery;
+        return new GroupMemberEffect.Call(number, call);
     }
 
-    private ClassicCall.Join joinCall() {
+    private ClassicGroupRequest.Join joinCall() {
         joinedTopics = topics();
         List<TopicPartition> reading = isCooperative ? new ArrayList<>(owned.keySet()) : List.of();
-        MemberSubscription told = new MemberSubscription(
+        MemberSubscription joinSubscription = new MemberSubscription(
                 joinedTopics,
                 reading,
                 generation == NO_EPOCH ? Optional.empty() : Optional.of(generation),
                 config.isStatic() ? Optional.of(config.instanceId()) : Optional.empty());
-        return new ClassicCall.Join(
-                memberId, told, assignors.stream().map(Assignor::name).toList());
+        return new ClassicGroupRequest.Join(
+                memberId,
+                joinSubscription,
+                assignors.stream().map(Assignor::name).toList());
     }
 }

@@ -2,11 +2,11 @@ package io.lograft.client.core.group;
 
 /** Wakes a group member's core at its earliest deadline, without a timer for each event. Owned by: client loop. */
 final class DeadlineTimer {
-    private final MemberPort port;
+    private final GroupMemberPort port;
     private final Runnable tick;
     private long armedMs = Long.MAX_VALUE;
 
-    DeadlineTimer(MemberPort port, Runnable tick) {
+    DeadlineTimer(GroupMemberPort port, Runnable tick) {
         this.port = port;
         this.tick = tick;
     }

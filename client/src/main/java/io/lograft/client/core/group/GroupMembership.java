@@ -24,7 +24,7 @@ import java.util.TreeSet;
  *
  * <p>Owned by: client loop.
  */
-public final class GroupMembership extends MemberLifecycle {
+public final class GroupMembership extends GroupMemberLifecycle {
     /** Epoch of the heartbeat that joins. */
     public static final int JOIN = NO_EPOCH;
     /** Epoch of the heartbeat that leaves. */
@@ -32,20 +32,20 @@ public final class GroupMembership extends MemberLifecycle {
     /** Epoch of the heartbeat by which a static member leaves, with its partitions kept for a while. */
     public static final int LEAVE_FOR_A_WHILE = -2;
 
-    private static final long INTERVAL_MS_BEFORE_THE_FIRST_ANSWER = 3_000;
+    private static final long INITIAL_INTERVAL_MS = 3_000;
     /** The minimum heartbeat interval if the coordinator responds at once although nothing has changed. */
     private static final long QUIET_MS = 200;
 
     private int epoch;
-    private long stay;
+    private long incarnation;
     /** The partitions that the application reads, or has not given up completely. */
     private final Set<PartitionId> owned = new TreeSet<>();
     /** The owned partitions that the application was asked to give up. */
-    private final Set<PartitionId> givingUp = new TreeSet<>();
+    private final Set<PartitionId> revoking = new TreeSet<>();
 
     private long answeredNumber;
     private long sentMs;
-    private long intervalMs = INTERVAL_MS_BEFORE_THE_FIRST_ANSWER;
+    private long intervalMs = INITIAL_INTERVAL_MS;
 
     /** Creates a member that has not joined. */
     public GroupMembership(MembershipConfig config) {
@@ -63,18 +63,18 @@ public final class GroupMembership extends MemberLifecycle {
     }
 
     @Override
-    void onProtocolEvent(MemberEvent event, long nowMs, List<MemberEffect> effects) {
-        if (event instanceof MemberEvent.Answered answered) {
-            onAnswered(answered, nowMs, effects);
-        } else if (event instanceof MemberEvent.Refused refused) {
+    void onProtocolEvent(GroupMemberEvent event, long nowMs, List<GroupMemberEffect> effects) {
+        if (event instanceof GroupMemberEvent.HeartbeatAccepted answered) {
+            onHeartbeatResponse(answered, nowMs, effects);
+        } else if (event instanceof GroupMemberEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof MemberEvent.GaveUp gaveUp) {
-            onGaveUp(gaveUp, nowMs);
+        } else if (event instanceof GroupMemberEvent.RevocationCompleted completed) {
+            onRevocationCompleted(completed, nowMs);
         }
     }
 
     @Override
-    void onResubscribed(long nowMs, List<MemberEffect> effects) {
+    void onResubscribed(long nowMs, List<GroupMemberEffect> effects) {
         requests.sendNow(nowMs);
     }
 
@@ -82,36 +82,37 @@ public final class GroupMembership extends MemberLifecycle {
     void join(long nowMs) {
         state = State.JOINING;
         epoch = JOIN;
-        stay++;
+        incarnation++;
         answeredNumber = requests.newestNumber(); // Answers from the previous stay are out of date.
         requests.sendNow(nowMs);
     }
 
     @Override
-    void leave(long nowMs, List<MemberEffect> effects) {
+    void leave(long nowMs, List<GroupMemberEffect> effects) {
         state = State.LEAVING;
         epoch = config.isStatic() ? LEAVE_FOR_A_WHILE : LEAVE;
         owned.clear();
-        givingUp.clear();
+        revoking.clear();
         requests.sendNow(nowMs);
     }
 
-    private void onAnswered(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
-        if (answer.number() <= answeredNumber) {
+    private void onHeartbeatResponse(
+            GroupMemberEvent.HeartbeatAccepted response, long nowMs, List<GroupMemberEffect> effects) {
+        if (response.number() <= answeredNumber) {
             return;
         }
         if (state == State.LEAVING) {
-            if (answer.number() == requests.newestNumber()) {
+            if (response.number() == requests.newestNumber()) {
                 finishLeaving(nowMs, effects);
             }
         } else if (isMember()) {
-            answeredNumber = answer.number();
-            if (requests.awaits(answer.number())) {
+            answeredNumber = response.number();
+            if (requests.awaits(response.number())) {
                 requests.stopWaiting();
             }
             requests.resetBackoff();
-            intervalMs = Math.max(1, answer.intervalMs());
-            take(answer, nowMs, effects);
+            intervalMs = Math.max(1, response.intervalMs());
+            applyAssignment(response, nowMs, effects);
         }
     }
 
@@ -119,23 +120,24 @@ public final class GroupMembership extends MemberLifecycle {
      * Applies the assignment of a response. It may belong to an older heartbeat, and then shows the coordinator's state
      * at that time.
      */
-    private void take(MemberEvent.Answered answer, long nowMs, List<MemberEffect> effects) {
-        Set<PartitionId> added = new TreeSet<>(answer.assignment());
+    private void applyAssignment(
+            GroupMemberEvent.HeartbeatAccepted response, long nowMs, List<GroupMemberEffect> effects) {
+        Set<PartitionId> added = new TreeSet<>(response.assignment());
         added.removeAll(owned);
         Set<PartitionId> revoked = new TreeSet<>(owned);
-        revoked.removeAll(answer.assignment());
-        revoked.removeAll(givingUp);
-        boolean isNew = epoch != answer.memberEpoch() || !added.isEmpty() || !revoked.isEmpty();
+        revoked.removeAll(response.assignment());
+        revoked.removeAll(revoking);
+        boolean isNew = epoch != response.memberEpoch() || !added.isEmpty() || !revoked.isEmpty();
         boolean wasJoining = state == State.JOINING;
-        epoch = answer.memberEpoch();
+        epoch = response.memberEpoch();
         owned.addAll(added);
-        givingUp.addAll(revoked);
-        state = givingUp.isEmpty() ? State.STABLE : State.REVOKING;
+        revoking.addAll(revoked);
+        state = revoking.isEmpty() ? State.STABLE : State.REVOKING;
         if (!revoked.isEmpty()) {
-            effects.add(new MemberEffect.Revoke(stay, revoked));
+            effects.add(new GroupMemberEffect.Revoke(incarnation, revoked));
         }
         if (!added.isEmpty()) {
-            effects.add(new MemberEffect.Assign(stay, added));
+            effects.add(new GroupMemberEffect.Assign(incarnation, added));
         }
         if (state == State.REVOKING) {
             requests.sendAt(nowMs + intervalMs);
@@ -144,19 +146,19 @@ public final class GroupMembership extends MemberLifecycle {
         }
     }
 
-    private void onGaveUp(MemberEvent.GaveUp gaveUp, long nowMs) {
-        if (gaveUp.stay() != stay || !isMember()) {
+    private void onRevocationCompleted(GroupMemberEvent.RevocationCompleted completed, long nowMs) {
+        if (completed.incarnation() != incarnation || !isMember()) {
             return;
         }
-        owned.removeAll(gaveUp.partitions());
-        givingUp.removeAll(gaveUp.partitions());
-        if (state == State.REVOKING && givingUp.isEmpty()) {
+        owned.removeAll(completed.partitions());
+        revoking.removeAll(completed.partitions());
+        if (state == State.REVOKING && revoking.isEmpty()) {
             state = State.STABLE;
             requests.sendNow(nowMs);
         }
     }
 
-    private void onRefused(MemberEvent.Refused refused, long nowMs, List<MemberEffect> effects) {
+    private void onRefused(GroupMemberEvent.Refused refused, long nowMs, List<GroupMemberEffect> effects) {
         if (!requests.awaits(refused.number())) {
             return;
         }
@@ -181,7 +183,7 @@ public final class GroupMembership extends MemberLifecycle {
         } else {
             loseAll(effects);
             state = State.OUT;
-            effects.add(new MemberEffect.Fail(failure));
+            effects.add(new GroupMemberEffect.Fail(failure));
         }
     }
 
@@ -190,18 +192,18 @@ public final class GroupMembership extends MemberLifecycle {
     }
 
     @Override
-    void loseAll(List<MemberEffect> effects) {
+    void loseAll(List<GroupMemberEffect> effects) {
         if (!owned.isEmpty()) {
-            effects.add(new MemberEffect.Lose(owned));
+            effects.add(new GroupMemberEffect.Lose(owned));
         }
         owned.clear();
-        givingUp.clear();
+        revoking.clear();
     }
 
     @Override
-    MemberEffect nextRequest(long number, long nowMs) {
+    GroupMemberEffect nextRequest(long number, long nowMs) {
         sentMs = nowMs;
         long waitMs = state == State.STABLE ? intervalMs : 0;
-        return new MemberEffect.Send(number, epoch, subscription, owned, waitMs);
+        return new GroupMemberEffect.Send(number, epoch, subscription, owned, waitMs);
     }
 }

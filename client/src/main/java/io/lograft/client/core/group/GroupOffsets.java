@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A group's committed offsets as the SDK has fetched them, with the time of the oldest commit in each topic. */
-public record GroupOffsets(Map<PartitionId, CommitPoint> points, Map<TopicId, Long> oldestMs) {
+public record GroupOffsets(Map<PartitionId, OffsetCommitEntry> points, Map<TopicId, Long> oldestMs) {
     public static final GroupOffsets NONE = new GroupOffsets(Map.of(), Map.of());
 
     /** Creates the offsets from each partition's commit time, which is 0 if unknown. */
-    public static GroupOffsets of(Map<PartitionId, CommitPoint> points, Map<PartitionId, Long> committedAtMs) {
+    public static GroupOffsets of(Map<PartitionId, OffsetCommitEntry> points, Map<PartitionId, Long> committedAtMs) {
         Map<TopicId, Long> oldestMs = new HashMap<>();
         committedAtMs.forEach((partition, atMs) -> {
             if (atMs > 0) {

@@ -1,7 +1,7 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.fetch.LogPlace;
+import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -29,14 +29,14 @@ public final class PendingAssignments {
      * @param committed null where the group has committed nothing
      * @param fromNowOn where to begin without a commit, if only records written from now on are wanted
      */
-    public record Start(PartitionId id, CommitPoint committed, LogPlace fromNowOn) {}
+    public record Start(PartitionId id, OffsetCommitEntry committed, SeekTarget fromNowOn) {}
 
     /**
      * The start in a partition, once it is fetched: the group's offset, null for none, and the time of the group's
      * oldest commit in the topic.
      */
-    private record Arrival(boolean isAsked, CommitPoint committed, long oldestMs) {
-        private static final Arrival UNKNOWN = new Arrival(false, null, StartPositions.NEVER);
+    private record Arrival(boolean isFetched, OffsetCommitEntry committed, long oldestMs) {
+        private static final Arrival UNKNOWN = new Arrival(false, null, ConsumerStartPositions.NEVER);
     }
 
     private final Map<PartitionId, Arrival> arriving = new HashMap<>();
@@ -44,11 +44,11 @@ public final class PendingAssignments {
     /** The topic's name under which the application reads each partition. */
     private final Map<PartitionId, String> delivered = new HashMap<>();
     /** The partitions of the running offset fetch; null while there is none. */
-    private Set<PartitionId> asked;
+    private Set<PartitionId> requested;
     /** Counts revocations: offsets fetched before one may be out of date if the partition is assigned again. */
-    private long takenBack;
+    private long revocationCount;
 
-    private long takenBackBefore;
+    private long revocationCountAtFetch;
 
     /** Adds newly assigned partitions. */
     public void add(Set<PartitionId> partitions) {
@@ -56,13 +56,13 @@ public final class PendingAssignments {
     }
 
     /** Revokes partitions; returns those that never reached the application. */
-    public Set<PartitionId> takeBack(Set<PartitionId> partitions) {
+    public Set<PartitionId> revoke(Set<PartitionId> partitions) {
         Set<PartitionId> unseen = new HashSet<>(partitions);
         unseen.retainAll(arriving.keySet());
         arriving.keySet().removeAll(unseen);
         delivered.keySet().removeAll(partitions);
         if (!unseen.isEmpty()) {
-            takenBack++;
+            revocationCount++;
         }
         return unseen;
     }
@@ -72,7 +72,7 @@ public final class PendingAssignments {
         Set<PartitionId> known = new TreeSet<>(partitions);
         known.removeAll(arriving.keySet());
         arriving.clear();
-        takenBack++;
+        revocationCount++;
         lost.addAll(known);
         delivered.keySet().removeAll(partitions);
         return known;
@@ -82,7 +82,7 @@ public final class PendingAssignments {
      * Returns the partitions of renamed topics, after marking them as lost and assigning them again. A topic that is
      * restored under another name keeps its id, so the group may see no change.
      */
-    public Set<PartitionId> renameBy(ClusterView view, TopicSelection subscription) {
+    public Set<PartitionId> renameBy(ClusterView view, TopicSubscription subscription) {
         Set<PartitionId> renamed = new TreeSet<>();
         delivered.forEach((partition, name) -> {
             boolean hasItsName = view.topic(name)
@@ -116,7 +116,7 @@ public final class PendingAssignments {
         arriving.clear();
         lost.clear();
         delivered.clear();
-        takenBack++;
+        revocationCount++;
     }
 
     /**
@@ -125,44 +125,44 @@ public final class PendingAssignments {
     public boolean beginFetch() {
         Set<PartitionId> open = new HashSet<>();
         arriving.forEach((partition, arrival) -> {
-            if (!arrival.isAsked()) {
+            if (!arrival.isFetched()) {
                 open.add(partition);
             }
         });
-        if (asked != null || open.isEmpty()) {
+        if (requested != null || open.isEmpty()) {
             return false;
         }
-        asked = open;
-        takenBackBefore = takenBack;
+        requested = open;
+        revocationCountAtFetch = revocationCount;
         return true;
     }
 
     /** Takes the group's committed offsets, and for each topic the time of the oldest commit. */
-    public void fetched(Map<PartitionId, CommitPoint> committed, Map<TopicId, Long> oldestMs) {
-        if (takenBack == takenBackBefore) {
-            asked.forEach(partition -> arriving.put(
+    public void fetched(Map<PartitionId, OffsetCommitEntry> committed, Map<TopicId, Long> oldestMs) {
+        if (revocationCount == revocationCountAtFetch) {
+            requested.forEach(partition -> arriving.put(
                     partition,
                     new Arrival(
                             true,
                             committed.get(partition),
-                            oldestMs.getOrDefault(partition.topic(), StartPositions.NEVER))));
+                            oldestMs.getOrDefault(partition.topic(), ConsumerStartPositions.NEVER))));
         }
-        asked = null;
+        requested = null;
     }
 
     /** Records that the offset fetch has failed. */
     public void notFetched() {
-        asked = null;
+        requested = null;
     }
 
     /** Removes and returns the partitions whose names and start positions are known. */
-    public Map<TopicPartition, Start> deliver(ClusterView view, StartPositions beginnings) {
+    public Map<TopicPartition, Start> deliver(ClusterView view, ConsumerStartPositions beginnings) {
         Map<TopicPartition, Start> ready = new HashMap<>();
         arriving.forEach((partition, arrival) -> {
             Optional<ClusterView.Topic> topic = view.topic(partition.topic());
             boolean isKnown = topic.isPresent()
                     && partition.partition() < topic.get().partitions().size();
-            if (isKnown && arrival.isAsked()) {
+            if (isKnown && arrival.isFetched()) {
                 String name = topic.get().name();
                 delivered.put(partition, name);
                 ready.put(
@@ -175,12 +175,12 @@ public final class PendingAssignments {
     }
 
     /** The topics of the fetch that has begun. */
-    public List<TopicId> askedTopics() {
-        return asked.stream().map(PartitionId::topic).distinct().toList();
+    public List<TopicId> requestedTopics() {
+        return requested.stream().map(PartitionId::topic).distinct().toList();
     }
 
     /** The partitions of the fetch that has begun. */
-    public Set<PartitionId> askedPartitions() {
-        return Set.copyOf(asked);
+    public Set<PartitionId> requestedPartitions() {
+        return Set.copyOf(requested);
     }
 }

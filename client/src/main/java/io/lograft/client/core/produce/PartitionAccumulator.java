@@ -14,7 +14,7 @@ import java.util.List;
  * open, and closed ones wait for the sender. Before it adds a record, the caller must {@link #grant} the buffer memory
  * that {@link #missingBytes} returns. Owned by: the holder of the partition's lock.
  */
-public final class PartitionAccumulator implements BatchSource {
+public final class PartitionAccumulator implements ProducerBatchSource {
     /** Memory is reserved in multiples of this, so that not every record needs a reservation. */
     static final int SLICE_BYTES = 4 * 1024;
 
@@ -37,7 +37,7 @@ public final class PartitionAccumulator implements BatchSource {
     private final int level;
     private final long namedId;
     private final ArrayDeque<ProducerBatch> closed = new ArrayDeque<>();
-    private RecordOutcome[] outcomes = new RecordOutcome[1];
+    private ProducedRecordCallback[] outcomes = new ProducedRecordCallback[1];
     private long openedMs = NONE;
     private int reservedBytes;
     private int grantedBytes;
@@ -51,14 +51,14 @@ public final class PartitionAccumulator implements BatchSource {
     private long offeredBefore;
     private long added;
     private long openedAfter;
-    private long openedRun;
+    private long openedRangeId;
 
     /** Creates an accumulator for a producer that is not named. */
     public PartitionAccumulator(int batchBytes, Compression compression) {
-        this(batchBytes, compression, SenderConfig.NO_NAME);
+        this(batchBytes, compression, PartitionSenderConfig.NO_NAME);
     }
 
-    /** Creates an accumulator for a named producer, unless the id is {@link SenderConfig#NO_NAME}. */
+    /** Creates an accumulator for a named producer, unless the id is {@link PartitionSenderConfig#NO_NAME}. */
     public PartitionAccumulator(int batchBytes, Compression compression, long namedId) {
         this(batchBytes, compression, compression.levelDefault(), namedId);
     }
@@ -76,8 +76,8 @@ public final class PartitionAccumulator implements BatchSource {
      * Offers a named producer's next record, and closes the open batch if its sequence cannot follow in it. Every
      * record must be offered, even one that then fails, so that the leader can detect a missing one.
      */
-    public void prepareFor(RecordOutcome next) {
-        if (namedId == SenderConfig.NO_NAME) {
+    public void prepareFor(ProducedRecordCallback next) {
+        if (namedId == PartitionSenderConfig.NO_NAME) {
             return;
         }
         if (next.sequence() != offered) {
@@ -89,13 +89,13 @@ public final class PartitionAccumulator implements BatchSource {
         }
     }
 
-    private boolean mayFollow(RecordOutcome next) {
-        boolean isNoneMissing = added == offeredBefore && next.run() == openedRun;
+    private boolean mayFollow(ProducedRecordCallback next) {
+        boolean isNoneMissing = added == offeredBefore && next.sequenceRangeId() == openedRangeId;
         return isNoneMissing && NamedProducerId.epochOf(next.sequence()) == NamedProducerId.epochOf(added);
     }
 
     /** Withdraws the last offered record, so that later records may be written without it. */
-    public void passOver() {
+    public void skipOffered() {
         offered = offeredBefore;
     }
 
@@ -121,20 +121,20 @@ public final class PartitionAccumulator implements BatchSource {
      * {@link #opened} next. That way only a batch's first record reads the clock.
      */
     public Appended append(
-            long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers, RecordOutcome outcome) {
+            long timestampMs, byte[] key, byte[] value, List<RecordHeader> headers, ProducedRecordCallback outcome) {
         Appended appended = builder.isEmpty() ? Appended.OPENED : Appended.ADDED;
         if (!builder.append(timestampMs, key, value, headers)) {
             close();
             builder.append(timestampMs, key, value, headers);
             appended = Appended.CLOSED_AND_OPENED;
         }
-        if (namedId != SenderConfig.NO_NAME) {
+        if (namedId != PartitionSenderConfig.NO_NAME) {
             added = outcome.sequence();
         }
         int index = builder.recordCount() - 1;
         if (index == 0) {
             openedAfter = offeredBefore;
-            openedRun = outcome.run();
+            openedRangeId = outcome.sequenceRangeId();
         }
         if (index == outcomes.length) {
             outcomes = Arrays.copyOf(outcomes, 2 * index);
@@ -150,9 +150,9 @@ public final class PartitionAccumulator implements BatchSource {
      * thousands of publishers.
      */
     public void idle() {
-        if (namedId != SenderConfig.NO_NAME && builder.isEmpty()) {
+        if (namedId != PartitionSenderConfig.NO_NAME && builder.isEmpty()) {
             builder = new BatchBuilder(batchBytes);
-            outcomes = new RecordOutcome[1];
+            outcomes = new ProducedRecordCallback[1];
         }
     }
 
@@ -179,7 +179,7 @@ public final class PartitionAccumulator implements BatchSource {
 
     private BatchOptions options() {
         int count = builder.recordCount();
-        BatchOptions options = namedId == SenderConfig.NO_NAME
+        BatchOptions options = namedId == PartitionSenderConfig.NO_NAME
                 ? BatchOptions.plain(compression)
                 : ProducerBatch.namedOptions(compression, namedId, outcomes[count - 1].sequence(), count);
         return options.withLevel(level);
@@ -190,7 +190,7 @@ public final class PartitionAccumulator implements BatchSource {
         if (closed.isEmpty() && mayTakeOpen) {
             close();
         }
-        if (hasLargeArray && namedId != SenderConfig.NO_NAME && builder.isEmpty()) {
+        if (hasLargeArray && namedId != PartitionSenderConfig.NO_NAME && builder.isEmpty()) {
             builder = new BatchBuilder(batchBytes);
             hasLargeArray = false;
         }

@@ -26,8 +26,9 @@ import java.util.List;
  * <p>A named producer's batches carry their own identity and sequences. Full batches are pipelined while the leader
  * accepts them as new; otherwise one is in flight at a time. The leader rejects a batch that is partly in its log, is
  * too large, or has an invalid record. That batch is halved until each part is new, a duplicate, or a single record. If
- * a batch fails for another reason, the application may resend it, so the sender stops (see {@link NamedStops}). A
- * batch with sequence gaps is split into parts without gaps, until a leader reports that all brokers support gaps.
+ * a batch fails for another reason, the application may resend it, so the sender stops (see
+ * {@link NamedProducerFailures}). A batch with sequence gaps is split into parts without gaps, until a leader reports
+ * that all brokers support gaps.
  *
  * <p>A batch is sent when nothing is in flight, when it is full, or after the linger time. So batches grow while the
  * brokers are busy. With a minimum linger they also wait when nothing is in flight, as long as the buffer has room.
@@ -38,8 +39,8 @@ public final class PartitionSender {
     private static final int FAILURES_TO_SUSPECT = 4;
 
     private final TopicPartition partition;
-    private final SenderConfig config;
-    private final BatchSource source;
+    private final PartitionSenderConfig config;
+    private final ProducerBatchSource source;
 
     /** Oldest first. Invariants: none is completed, and those in flight come before those that are not. */
     private final ArrayDeque<ProducerBatch> unacknowledged = new ArrayDeque<>();
@@ -47,7 +48,7 @@ public final class PartitionSender {
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
     private ProducerIdentity identity;
-    private boolean isIdentityAsked;
+    private boolean isIdentityRequested;
     private int nextSequence;
     private int failures;
     private long throttledMs = Long.MIN_VALUE;
@@ -63,21 +64,21 @@ public final class PartitionSender {
     /** A named producer's last sequence in the log. The next field is the last one that was skipped. */
     private long lastWritten;
 
-    private long lastPassedOver = RecordOutcome.NO_SEQUENCE;
+    private long lastSkipped = ProducedRecordCallback.NO_SEQUENCE;
     /** True if all brokers support batches with sequence gaps. */
-    private boolean takesGaps;
+    private boolean supportsGaps;
 
     /** True if a named producer's last batch was new, and no resent batch is still pending. */
     private boolean isPipelining;
 
-    public PartitionSender(TopicPartition partition, SenderConfig config, BatchSource source) {
+    public PartitionSender(TopicPartition partition, PartitionSenderConfig config, ProducerBatchSource source) {
         this.partition = partition;
         this.config = config;
         this.source = source;
     }
 
     /** Handles an event, and adds the resulting actions to {@code effects}. */
-    public void on(SenderEvent event, long nowMs, List<SenderEffect> effects) {
+    public void on(PartitionSenderEvent event, long nowMs, List<PartitionSenderEffect> effects) {
         if (violation != null) {
             failSource(Long.MAX_VALUE, violation, effects);
             return;
@@ -86,11 +87,11 @@ public final class PartitionSender {
         violation = findViolation();
         if (violation != null) {
             // A batch that left now could be written out of order.
-            effects.removeIf(
-                    effect -> effect instanceof SenderEffect.Send send && unacknowledged.contains(send.batch()));
+            effects.removeIf(effect ->
+                    effect instanceof PartitionSenderEffect.Send send && unacknowledged.contains(send.batch()));
             failAll(violation, effects);
             failSource(Long.MAX_VALUE, violation, effects);
-            effects.add(new SenderEffect.Stop(violation));
+            effects.add(new PartitionSenderEffect.Stop(violation));
         }
     }
 
@@ -109,29 +110,29 @@ public final class PartitionSender {
         return null;
     }
 
-    private void handle(SenderEvent event, long nowMs, List<SenderEffect> effects) {
-        if (event instanceof SenderEvent.LeaderIs leaderIs) {
+    private void handle(PartitionSenderEvent event, long nowMs, List<PartitionSenderEffect> effects) {
+        if (event instanceof PartitionSenderEvent.LeaderIs leaderIs) {
             onLeader(leaderIs);
-        } else if (event instanceof SenderEvent.Acknowledged acknowledged) {
+        } else if (event instanceof PartitionSenderEvent.Acknowledged acknowledged) {
             onAcknowledged(acknowledged, effects);
-        } else if (event instanceof SenderEvent.Refused refused) {
+        } else if (event instanceof PartitionSenderEvent.Refused refused) {
             onRefused(refused, nowMs, effects);
-        } else if (event instanceof SenderEvent.Throttled throttled && throttled.broker() == leader) {
+        } else if (event instanceof PartitionSenderEvent.Throttled throttled && throttled.broker() == leader) {
             throttledMs = nowMs;
-        } else if (event instanceof SenderEvent.BufferFull) {
+        } else if (event instanceof PartitionSenderEvent.BufferFull) {
             bufferFullMs = nowMs;
-        } else if (event instanceof SenderEvent.TakesGaps) {
-            takesGaps = true;
-        } else if (event instanceof SenderEvent.StreamBroken broken) {
+        } else if (event instanceof PartitionSenderEvent.GapsSupported) {
+            supportsGaps = true;
+        } else if (event instanceof PartitionSenderEvent.StreamBroken broken) {
             onStreamBroken(broken, nowMs, effects);
-        } else if (event instanceof SenderEvent.IdentityGranted granted) {
+        } else if (event instanceof PartitionSenderEvent.IdentityGranted granted) {
             identity = granted.identity();
-            isIdentityAsked = false;
+            isIdentityRequested = false;
             nextSequence = 0;
             stoppedBy = null;
-        } else if (event instanceof SenderEvent.TopicGone gone) {
+        } else if (event instanceof PartitionSenderEvent.TopicGone gone) {
             end(gone.failure(), effects);
-        } else if (event instanceof SenderEvent.Aborted aborted) {
+        } else if (event instanceof PartitionSenderEvent.Aborted aborted) {
             end(aborted.failure(), effects);
         }
         if (nowMs >= armedMs) {
@@ -141,7 +142,7 @@ public final class PartitionSender {
             failSource(Long.MAX_VALUE, stoppedBy, effects);
         }
         expire(nowMs, effects);
-        pump(nowMs, event instanceof SenderEvent.OthersLeave, effects);
+        pump(nowMs, event instanceof PartitionSenderEvent.OtherLingerEnded, effects);
         arm(nowMs, effects);
     }
 
@@ -151,28 +152,30 @@ public final class PartitionSender {
     }
 
     /** Returns why the oldest batch is not acknowledged yet, or null if no reason is known. */
-    public Failure holdUp() {
+    public Failure blockedReason() {
         ProducerBatch head = unacknowledged.peek();
         if (head != null && head.lastRefusal != null) {
             return head.lastRefusal;
         }
-        boolean hasWork = head != null || source.oldestMs() != BatchSource.NONE;
+        boolean hasWork = head != null || source.oldestMs() != ProducerBatchSource.NONE;
         return hasWork && leader == NO_LEADER
                 ? new Failure(ErrorCode.LEADER_NOT_AVAILABLE, "partition " + partition + " has no leader")
                 : null;
     }
 
-    /** Whether a {@link SenderEffect.WakeAt} with this time stands for the end of the waiting records' linger. */
+    /**
+     * Whether a {@link PartitionSenderEffect.WakeAt} with this time stands for the end of the waiting records' linger.
+     */
     public boolean endsLingerAt(long timeMs) {
         return lingersUntilMs() == timeMs;
     }
 
     /** Returns true if all brokers are known to support batches with sequence gaps. */
-    public boolean takesGaps() {
-        return takesGaps;
+    public boolean supportsGaps() {
+        return supportsGaps;
     }
 
-    private void onLeader(SenderEvent.LeaderIs now) {
+    private void onLeader(PartitionSenderEvent.LeaderIs now) {
         if (now.broker() == leader && now.epoch() == leaderEpoch) {
             return;
         }
@@ -184,31 +187,32 @@ public final class PartitionSender {
         if (leader != NO_LEADER) {
             // A new leader may learn of its role a moment after the client, which must not cost a long pause.
             failures = 0;
-            recall(true);
+            markAllForResend(true);
             blockedUntilMs = Long.MIN_VALUE;
         }
     }
 
-    private void onAcknowledged(SenderEvent.Acknowledged event, List<SenderEffect> effects) {
+    private void onAcknowledged(PartitionSenderEvent.Acknowledged event, List<PartitionSenderEffect> effects) {
         if (unacknowledged.remove(event.batch())) {
             failures = 0;
             lastWritten = Math.max(lastWritten, event.batch().lastSequence());
             isPipelining = !event.ack().isDuplicate() && (isPipelining || unacknowledged.isEmpty());
-            effects.add(new SenderEffect.Acknowledge(event.batch(), event.ack()));
+            effects.add(new PartitionSenderEffect.Acknowledge(event.batch(), event.ack()));
         }
     }
 
-    private void onStreamBroken(SenderEvent.StreamBroken event, long nowMs, List<SenderEffect> effects) {
+    private void onStreamBroken(
+            PartitionSenderEvent.StreamBroken event, long nowMs, List<PartitionSenderEffect> effects) {
         ProducerBatch head = unacknowledged.peek();
         if (event.broker() != leader || head == null || !head.isOutstanding) {
             return;
         }
         head.lastRefusal = event.failure();
-        recall(true);
+        markAllForResend(true);
         backOff(nowMs, effects);
     }
 
-    private void onRefused(SenderEvent.Refused event, long nowMs, List<SenderEffect> effects) {
+    private void onRefused(PartitionSenderEvent.Refused event, long nowMs, List<PartitionSenderEffect> effects) {
         ProducerBatch batch = event.batch();
         if (batch.isDone() || batch.correlationId != event.correlationId() || !batch.isOutstanding) {
             return; // An answer to a copy that another one has taken the place of.
@@ -218,18 +222,18 @@ public final class PartitionSender {
         batch.lastRefusal = event.failure();
         markEarlierUncertain(batch);
         if (code == ErrorCode.DUPLICATE_SEQUENCE) {
-            onAcknowledged(new SenderEvent.Acknowledged(batch, BatchAck.withoutOffset(partition)), effects);
-        } else if (batch.recordCount() > 1 && (isFixedBySplitting(batch, code) || hasSoundRecords(event))) {
-            recall(false);
+            onAcknowledged(new PartitionSenderEvent.Acknowledged(batch, BatchAck.withoutOffset(partition)), effects);
+        } else if (batch.recordCount() > 1 && (isFixedBySplitting(batch, code) || hasValidRecords(event))) {
+            markAllForResend(false);
             replaceByHalves(batch);
         } else if (code == ErrorCode.UNKNOWN_PRODUCER && isForgotten(batch)) {
-            recall(false);
+            markAllForResend(false);
             batch.previousSequence = 0;
         } else if (code.isRetriable() || !isFirst) {
-            recall(leavesOutcomeOpen(code));
+            markAllForResend(leavesOutcomeOpen(code));
             backOff(nowMs, effects);
         } else if (isSequenceError(code) && !batch.isUncertain && !config.isNamed() && !isInTransaction()) {
-            recall(false);
+            markAllForResend(false);
             renewIdentity();
         } else {
             giveUp(batch, event.failure(), effects);
@@ -266,7 +270,7 @@ public final class PartitionSender {
     }
 
     /** Marks all unacknowledged batches to be resent. */
-    private void recall(boolean mayBeWritten) {
+    private void markAllForResend(boolean mayBeWritten) {
         isPipelining = false;
         for (ProducerBatch batch : unacknowledged) {
             batch.isUncertain |= batch.isOutstanding && mayBeWritten;
@@ -274,11 +278,11 @@ public final class PartitionSender {
         }
     }
 
-    private void backOff(long nowMs, List<SenderEffect> effects) {
+    private void backOff(long nowMs, List<PartitionSenderEffect> effects) {
         failures++;
         blockedUntilMs = nowMs + Backoff.REQUESTS.delayMs(failures);
         if (failures % FAILURES_TO_SUSPECT == 0) {
-            effects.add(new SenderEffect.SuspectBroker(leader));
+            effects.add(new PartitionSenderEffect.SuspectBroker(leader));
         }
     }
 
@@ -291,9 +295,10 @@ public final class PartitionSender {
     }
 
     /** Fails a batch, and any later batches that can no longer be written safely. */
-    private void giveUp(ProducerBatch batch, Failure failure, List<SenderEffect> effects) {
-        recall(false);
-        if (config.isNamed() && NamedStops.isCausedBy(failure.code(), batch.hasOwnTime())) {
+    private void giveUp(ProducerBatch batch, Failure failure, List<PartitionSenderEffect> effects) {
+        markAllForResend(false);
+        if (config.isNamed()
+                && NamedProducerFailures.blocksLaterRecords(failure.code(), batch.hasExplicitTimestamp())) {
             stop(failure, effects);
             return;
         }
@@ -303,8 +308,8 @@ public final class PartitionSender {
         }
         boolean isLast = batch == unacknowledged.peekLast();
         unacknowledged.remove(batch);
-        lastPassedOver = batch.lastSequence();
-        effects.add(new SenderEffect.Fail(batch, failure));
+        lastSkipped = batch.lastSequence();
+        effects.add(new PartitionSenderEffect.Fail(batch, failure));
         if (isLast && batch.identity != null && batch.identity.equals(identity)) {
             nextSequence = batch.baseSequence;
         } else {
@@ -312,8 +317,8 @@ public final class PartitionSender {
         }
     }
 
-    private void end(Failure failure, List<SenderEffect> effects) {
-        if (config.isNamed() && (!unacknowledged.isEmpty() || source.oldestMs() != BatchSource.NONE)) {
+    private void end(Failure failure, List<PartitionSenderEffect> effects) {
+        if (config.isNamed() && (!unacknowledged.isEmpty() || source.oldestMs() != ProducerBatchSource.NONE)) {
             stop(failure, effects);
         } else {
             failAll(failure, effects);
@@ -321,23 +326,23 @@ public final class PartitionSender {
         }
     }
 
-    private void stop(Failure cause, List<SenderEffect> effects) {
+    private void stop(Failure cause, List<PartitionSenderEffect> effects) {
         ProducerBatch first = unacknowledged.isEmpty() ? source.take(true) : unacknowledged.peek();
-        stoppedBy = NamedStops.explain(cause, partition, first.firstSequence());
+        stoppedBy = NamedProducerFailures.explain(cause, partition, first.firstSequence());
         if (unacknowledged.isEmpty()) {
-            effects.add(new SenderEffect.Fail(first, stoppedBy));
+            effects.add(new PartitionSenderEffect.Fail(first, stoppedBy));
         }
         failAll(stoppedBy, effects);
         failSource(Long.MAX_VALUE, stoppedBy, effects);
-        effects.add(new SenderEffect.Stop(stoppedBy));
+        effects.add(new PartitionSenderEffect.Stop(stoppedBy));
     }
 
-    private void failAll(Failure failure, List<SenderEffect> effects) {
+    private void failAll(Failure failure, List<PartitionSenderEffect> effects) {
         if (unacknowledged.isEmpty()) {
             return;
         }
         for (ProducerBatch batch : unacknowledged) {
-            effects.add(new SenderEffect.Fail(batch, failure));
+            effects.add(new PartitionSenderEffect.Fail(batch, failure));
         }
         unacknowledged.clear();
         if (isInTransaction()) {
@@ -348,17 +353,17 @@ public final class PartitionSender {
         }
     }
 
-    private void failSource(long createdBeforeMs, Failure failure, List<SenderEffect> effects) {
+    private void failSource(long createdBeforeMs, Failure failure, List<PartitionSenderEffect> effects) {
         while (source.oldestMs() < createdBeforeMs) {
             ProducerBatch batch = source.take(true);
             if (batch == null) {
                 return;
             }
-            effects.add(new SenderEffect.Fail(batch, failure));
+            effects.add(new PartitionSenderEffect.Fail(batch, failure));
         }
     }
 
-    private void expire(long nowMs, List<SenderEffect> effects) {
+    private void expire(long nowMs, List<PartitionSenderEffect> effects) {
         long cutoffMs = nowMs - config.deliveryTimeoutMs();
         if (throttledMs > cutoffMs) {
             return;
@@ -396,17 +401,17 @@ public final class PartitionSender {
                 ErrorCode.REQUEST_TIMED_OUT, prefix + (leader == NO_LEADER ? "it has no leader" : "no answer came"));
     }
 
-    private void pump(long nowMs, boolean areOthersLeaving, List<SenderEffect> effects) {
-        boolean hasWork = !unacknowledged.isEmpty() || source.oldestMs() != BatchSource.NONE;
+    private void pump(long nowMs, boolean isOtherLingerEnded, List<PartitionSenderEffect> effects) {
+        boolean hasWork = !unacknowledged.isEmpty() || source.oldestMs() != ProducerBatchSource.NONE;
         if (!hasWork || leader == NO_LEADER || nowMs < blockedUntilMs) {
             return;
         }
         if (config.isIdempotent() && identity == null) {
-            askIdentity(effects);
+            requestIdentity(effects);
             return;
         }
         if (config.isNamed()) {
-            sendNamed(nowMs, areOthersLeaving, effects);
+            sendNamed(nowMs, isOtherLingerEnded, effects);
             return;
         }
         int room = inFlightMax();
@@ -416,33 +421,33 @@ public final class PartitionSender {
             }
         }
         while (unacknowledged.size() < inFlightMax()) {
-            ProducerBatch batch = source.take(mayTakeOpen(nowMs, areOthersLeaving));
+            ProducerBatch batch = source.take(mayTakeOpen(nowMs, isOtherLingerEnded));
             if (batch == null) {
                 return;
             }
-            if (config.isAnswered()) {
+            if (config.expectsAcks()) {
                 unacknowledged.add(batch);
             }
             send(batch, nowMs, effects);
         }
     }
 
-    private void sendNamed(long nowMs, boolean areOthersLeaving, List<SenderEffect> effects) {
+    private void sendNamed(long nowMs, boolean isOtherLingerEnded, List<PartitionSenderEffect> effects) {
         if (unacknowledged.isEmpty()) {
-            ProducerBatch next = source.take(mayTakeOpen(nowMs, areOthersLeaving));
+            ProducerBatch next = source.take(mayTakeOpen(nowMs, isOtherLingerEnded));
             if (next == null) {
                 return;
             }
             unacknowledged.add(next);
         }
         if (!unacknowledged.peek().isOutstanding) {
-            while (!takesGaps && unacknowledged.peek().leavesOut()) {
+            while (!supportsGaps && unacknowledged.peek().hasSequenceGaps()) {
                 replaceByHalves(unacknowledged.peek());
             }
             send(unacknowledged.peek(), nowMs, effects);
         }
         // Each batch names the one before it, and the leader refuses it if that one is missing.
-        while (isPipelining && takesGaps && unacknowledged.size() < config.inFlightMax() && source.hasClosed()) {
+        while (isPipelining && supportsGaps && unacknowledged.size() < config.inFlightMax() && source.hasClosed()) {
             ProducerBatch next = source.take(false);
             unacknowledged.add(next);
             send(next, nowMs, effects);
@@ -450,12 +455,12 @@ public final class PartitionSender {
     }
 
     private int inFlightMax() {
-        return config.isIdempotent() || !config.isAnswered() ? config.inFlightMax() : 1;
+        return config.isIdempotent() || !config.expectsAcks() ? config.inFlightMax() : 1;
     }
 
-    private boolean mayTakeOpen(long nowMs, boolean areOthersLeaving) {
-        boolean waitsOnlyTheLeast = unacknowledged.isEmpty() || config.lingerMs() <= config.lingerMinMs();
-        return lingersUntilMs() <= nowMs || (areOthersLeaving && waitsOnlyTheLeast);
+    private boolean mayTakeOpen(long nowMs, boolean isOtherLingerEnded) {
+        boolean hasOnlyMinLinger = unacknowledged.isEmpty() || config.lingerMs() <= config.lingerMinMs();
+        return lingersUntilMs() <= nowMs || (isOtherLingerEnded && hasOnlyMinLinger);
     }
 
     /** When the oldest waiting records may leave in a batch that is not full; never while there are none. */
@@ -463,39 +468,39 @@ public final class PartitionSender {
         long oldestMs = source.oldestMs();
         long lingerMinMs = oldestMs <= bufferFullMs ? 0 : config.lingerMinMs();
         long lingerMs = Math.max(lingerMinMs, unacknowledged.isEmpty() ? 0 : config.lingerMs());
-        return oldestMs == BatchSource.NONE ? Long.MAX_VALUE : oldestMs + lingerMs;
+        return oldestMs == ProducerBatchSource.NONE ? Long.MAX_VALUE : oldestMs + lingerMs;
     }
 
-    private void askIdentity(List<SenderEffect> effects) {
-        if (!isIdentityAsked) {
-            isIdentityAsked = true;
-            effects.add(new SenderEffect.AskIdentity());
+    private void requestIdentity(List<PartitionSenderEffect> effects) {
+        if (!isIdentityRequested) {
+            isIdentityRequested = true;
+            effects.add(new PartitionSenderEffect.RequestIdentity());
         }
     }
 
-    private void send(ProducerBatch batch, long nowMs, List<SenderEffect> effects) {
+    private void send(ProducerBatch batch, long nowMs, List<PartitionSenderEffect> effects) {
         if (config.isIdempotent() && !identity.equals(batch.identity)) {
             batch.stamp(identity, nextSequence);
             nextSequence = (nextSequence + batch.recordCount()) & Integer.MAX_VALUE;
         }
-        if (batch.previousSequence == lastPassedOver && lastWritten < batch.firstSequence()) {
+        if (batch.previousSequence == lastSkipped && lastWritten < batch.firstSequence()) {
             batch.previousSequence = lastWritten;
         }
         batch.isOutstanding = true;
         batch.sentMs = nowMs;
         batch.correlationId = correlationCount++;
-        effects.add(new SenderEffect.Send(batch, leader, leaderEpoch));
-        if (!config.isAnswered()) {
-            effects.add(new SenderEffect.Acknowledge(batch, BatchAck.withoutOffset(partition)));
+        effects.add(new PartitionSenderEffect.Send(batch, leader, leaderEpoch));
+        if (!config.expectsAcks()) {
+            effects.add(new PartitionSenderEffect.Acknowledge(batch, BatchAck.withoutOffset(partition)));
         }
     }
 
     /** Asks to be woken at the next deadline. */
-    private void arm(long nowMs, List<SenderEffect> effects) {
+    private void arm(long nowMs, List<PartitionSenderEffect> effects) {
         long wakeMs = Long.MAX_VALUE;
         long sourceMs = source.oldestMs();
         ProducerBatch head = unacknowledged.peek();
-        if (head == null && sourceMs == BatchSource.NONE) {
+        if (head == null && sourceMs == ProducerBatchSource.NONE) {
             return;
         }
         wakeMs = Math.min(
@@ -506,7 +511,7 @@ public final class PartitionSender {
         if (head != null && head.isOutstanding) {
             long silentSinceMs = Math.max(throttledMs, head.sentMs);
             if (nowMs - silentSinceMs >= config.suspectAfterMs()) {
-                effects.add(new SenderEffect.SuspectBroker(leader));
+                effects.add(new PartitionSenderEffect.SuspectBroker(leader));
                 wakeMs = Math.min(wakeMs, nowMs + config.suspectAfterMs());
             } else {
                 wakeMs = Math.min(wakeMs, silentSinceMs + config.suspectAfterMs());
@@ -519,7 +524,7 @@ public final class PartitionSender {
         }
         if (wakeMs < armedMs) {
             armedMs = wakeMs;
-            effects.add(new SenderEffect.WakeAt(wakeMs));
+            effects.add(new PartitionSenderEffect.WakeAt(wakeMs));
         }
     }
 
@@ -534,7 +539,7 @@ public final class PartitionSender {
      */
     private boolean isFixedBySplitting(ProducerBatch batch, ErrorCode code) {
         return config.isNamed()
-                ? !NamedStops.isCausedBy(code)
+                ? !NamedProducerFailures.blocksLaterRecords(code)
                 : code == ErrorCode.RECORD_TOO_LARGE && !batch.isUncertain;
     }
 
@@ -542,7 +547,7 @@ public final class PartitionSender {
      * Returns true if the batch should be split to save its valid records. In the simple API, the invalid one may be
      * another client's.
      */
-    private boolean hasSoundRecords(SenderEvent.Refused event) {
+    private boolean hasValidRecords(PartitionSenderEvent.Refused event) {
         ProducerBatch batch = event.batch();
         return event.blamedCount() > 0
                 && event.blamedCount() < batch.recordCount()

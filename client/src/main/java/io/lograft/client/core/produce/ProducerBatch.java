@@ -23,7 +23,7 @@ public final class ProducerBatch {
     private final int recordCount;
     private final long createdMs;
     private final int reservedBytes;
-    private final RecordOutcome[] outcomes;
+    private final ProducedRecordCallback[] outcomes;
 
     /** True while a response to the batch is expected. */
     boolean isOutstanding;
@@ -43,7 +43,7 @@ public final class ProducerBatch {
 
     ProducerBatch(
             byte[] bytes,
-            RecordOutcome[] outcomes,
+            ProducedRecordCallback[] outcomes,
             int recordCount,
             long createdMs,
             int reservedBytes,
@@ -86,8 +86,8 @@ public final class ProducerBatch {
     }
 
     /** Returns true if the application, not the SDK, set the first record's timestamp. */
-    boolean hasOwnTime() {
-        return outcomes[0].hasOwnTime();
+    boolean hasExplicitTimestamp() {
+        return outcomes[0].hasExplicitTimestamp();
     }
 
     /** Returns the last sequence that a named producer sent to the partition before this batch, or 0. */
@@ -135,7 +135,7 @@ public final class ProducerBatch {
     }
 
     /** Returns true if a named producer's sequences in this batch have gaps. */
-    public boolean leavesOut() {
+    public boolean hasSequenceGaps() {
         return lastSequence() - firstSequence() >= recordCount;
     }
 

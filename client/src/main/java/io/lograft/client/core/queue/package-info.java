@@ -1,6 +1,6 @@
 /**
  * The pure logic of a queue worker in the SDK: how much credit each leader gets, which record may start, and when
- * settlements and renewals are sent. {@link io.lograft.client.core.queue.WorkerCore} is the entry class. Time is an
- * argument, and the shell in {@code client.transport.queue} admits one thread at a time.
+ * settlements and renewals are sent. {@link io.lograft.client.core.queue.QueueWorkerCore} is the entry class. Time is
+ * an argument, and the shell in {@code client.transport.queue} admits one thread at a time.
  */
 package io.lograft.client.core.queue;

@@ -1,9 +1,9 @@
 package io.lograft.client.transport.group;
 
-import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.MemberPort;
+import io.lograft.client.core.group.GroupMemberPort;
+import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.core.produce.ProducerIdentity;
-import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -27,9 +27,9 @@ public final class TransactionCalls {
     private final Session session;
     private final String transactionalId;
     private final long timeoutMs;
-    private final Coordinator coordinator;
+    private final CoordinatorClient coordinator;
     /** The coordinator of the group that was used last; a producer rarely has several. */
-    private Coordinator groupCoordinator;
+    private CoordinatorClient groupCoordinator;
 
     private String groupId;
 
@@ -37,11 +37,11 @@ public final class TransactionCalls {
         this.session = session;
         this.transactionalId = transactionalId;
         this.timeoutMs = timeoutMs;
-        this.coordinator = Coordinator.ofTransactionalId(session, transactionalId);
+        this.coordinator = CoordinatorClient.ofTransactionalId(session, transactionalId);
     }
 
     /** Obtains a producer id and epoch. {@code present} is null for a new producer, which fences all earlier ones. */
-    public Calls.Reply<ProducerIdentity> init(int transactionTimeoutMs, ProducerIdentity present) {
+    public ClientRpcSender.Reply<ProducerIdentity> init(int transactionTimeoutMs, ProducerIdentity present) {
         InitTransactionsRequest.Builder request = InitTransactionsRequest.newBuilder()
                 .setTransactionalId(transactionalId)
                 .setTimeoutMs(transactionTimeoutMs);
@@ -50,28 +50,28 @@ public final class TransactionCalls {
         }
         return granted(
                 coordinator
-                        .ask(TransactionServiceGrpc.getInitTransactionsMethod(), request.build(), timeoutMs)
+                        .callWithRetries(TransactionServiceGrpc.getInitTransactionsMethod(), request.build(), timeoutMs)
                         .join(),
                 InitTransactionsResponse::getHandle);
     }
 
     /** Commits the transaction, and returns the identity for the next one. */
-    public Calls.Reply<ProducerIdentity> commit(ProducerIdentity identity) {
+    public ClientRpcSender.Reply<ProducerIdentity> commit(ProducerIdentity identity) {
         return end(identity, true, timeoutMs);
     }
 
-    public Calls.Reply<ProducerIdentity> abort(ProducerIdentity identity, long withinMs) {
+    public ClientRpcSender.Reply<ProducerIdentity> abort(ProducerIdentity identity, long withinMs) {
         return end(identity, false, withinMs);
     }
 
-    private Calls.Reply<ProducerIdentity> end(ProducerIdentity identity, boolean isCommit, long withinMs) {
+    private ClientRpcSender.Reply<ProducerIdentity> end(ProducerIdentity identity, boolean isCommit, long withinMs) {
         EndTransactionRequest request = EndTransactionRequest.newBuilder()
                 .setHandle(handle(identity))
                 .setCommit(isCommit)
                 .build();
         return granted(
                 coordinator
-                        .ask(TransactionServiceGrpc.getEndTransactionMethod(), request, withinMs)
+                        .callWithRetries(TransactionServiceGrpc.getEndTransactionMethod(), request, withinMs)
                         .join(),
                 EndTransactionResponse::getNext);
     }
@@ -80,22 +80,22 @@ public final class TransactionCalls {
     public Failure commitOffsets(
             ProducerIdentity identity,
             String group,
-            MemberPort.Committer committer,
-            Map<PartitionId, CommitPoint> points) {
+            GroupMemberPort.Committer committer,
+            Map<PartitionId, OffsetCommitEntry> points) {
         if (!group.equals(groupId)) {
             groupId = group;
-            groupCoordinator = Coordinator.ofGroup(session, group);
+            groupCoordinator = CoordinatorClient.ofGroup(session, group);
         }
         CommitInTransactionRequest request = CommitInTransactionRequest.newBuilder()
                 .setHandle(handle(identity))
-                .setCommit(GroupWire.commit(group, committer, points))
+                .setCommit(GroupMemberProtoCodec.commit(group, committer, points))
                 .build();
-        Calls.Reply<CommitInTransactionResponse> outcome = groupCoordinator
-                .ask(TransactionServiceGrpc.getCommitInTransactionMethod(), request, timeoutMs)
+        ClientRpcSender.Reply<CommitInTransactionResponse> outcome = groupCoordinator
+                .callWithRetries(TransactionServiceGrpc.getCommitInTransactionMethod(), request, timeoutMs)
                 .join();
         return outcome.failure() != null
                 ? outcome.failure()
-                : outcome.answer().getResultsList().stream()
+                : outcome.response().getResultsList().stream()
                         .filter(result -> result.hasFailure())
                         .map(result -> ErrorCodes.read(result.getFailure()))
                         .findFirst()
@@ -110,8 +110,8 @@ public final class TransactionCalls {
                 .build();
     }
 
-    private static <R> Calls.Reply<ProducerIdentity> granted(
-            Calls.Reply<R> outcome, Function<R, TransactionHandle> handle) {
+    private static <R> ClientRpcSender.Reply<ProducerIdentity> granted(
+            ClientRpcSender.Reply<R> outcome, Function<R, TransactionHandle> handle) {
         return outcome.map(handle.andThen(
                 next -> new ProducerIdentity(next.getProducerId(), (short) next.getProducerEpoch(), true)));
     }

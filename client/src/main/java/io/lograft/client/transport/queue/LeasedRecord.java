@@ -1,7 +1,7 @@
 package io.lograft.client.transport.queue;
 
-import io.lograft.client.core.queue.HeldRecord;
-import io.lograft.client.core.queue.LeaseTerms;
+import io.lograft.client.core.queue.QueueLeaseTerms;
+import io.lograft.client.core.queue.QueueWorkerLease;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
@@ -9,7 +9,7 @@ import io.lograft.record.DecodedRecord;
 import java.util.concurrent.CompletableFuture;
 
 /** A record that a queue worker has leased, with its content and the futures of its settlement and renewal. */
-public final class LeasedRecord extends HeldRecord {
+public final class LeasedRecord extends QueueWorkerLease {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     final Source source;
     private final DecodedRecord content;
@@ -22,14 +22,14 @@ public final class LeasedRecord extends HeldRecord {
     static final class Source {
         final TopicPartition partition;
         final PartitionId id;
-        final LeaseTerms terms;
+        final QueueLeaseTerms terms;
         final BatchHeader header;
         final long takenBytes;
 
         /** Owned by: client loop. */
         int unendedCount;
 
-        Source(TopicPartition partition, PartitionId id, LeaseTerms terms, BatchHeader header, long takenBytes) {
+        Source(TopicPartition partition, PartitionId id, QueueLeaseTerms terms, BatchHeader header, long takenBytes) {
             this.partition = partition;
             this.id = id;
             this.terms = terms;

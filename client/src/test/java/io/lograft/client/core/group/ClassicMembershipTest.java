@@ -8,23 +8,23 @@ import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.group.MemberEffect.Assign;
-import io.lograft.client.core.group.MemberEffect.Call;
-import io.lograft.client.core.group.MemberEffect.Fail;
-import io.lograft.client.core.group.MemberEffect.Left;
-import io.lograft.client.core.group.MemberEffect.Lose;
-import io.lograft.client.core.group.MemberEffect.Revoke;
-import io.lograft.client.core.group.MemberEvent.Accepted;
-import io.lograft.client.core.group.MemberEvent.Described;
-import io.lograft.client.core.group.MemberEvent.GaveUp;
-import io.lograft.client.core.group.MemberEvent.Joined;
-import io.lograft.client.core.group.MemberEvent.PollsAgain;
-import io.lograft.client.core.group.MemberEvent.Refused;
-import io.lograft.client.core.group.MemberEvent.Subscribed;
-import io.lograft.client.core.group.MemberEvent.Synced;
-import io.lograft.client.core.group.MemberEvent.Tick;
-import io.lograft.client.core.group.MemberEvent.Unsubscribed;
-import io.lograft.client.core.group.MemberEvent.ViewChanged;
+import io.lograft.client.core.group.GroupMemberEffect.Assign;
+import io.lograft.client.core.group.GroupMemberEffect.Call;
+import io.lograft.client.core.group.GroupMemberEffect.Fail;
+import io.lograft.client.core.group.GroupMemberEffect.Left;
+import io.lograft.client.core.group.GroupMemberEffect.Lose;
+import io.lograft.client.core.group.GroupMemberEffect.Revoke;
+import io.lograft.client.core.group.GroupMemberEvent.Accepted;
+import io.lograft.client.core.group.GroupMemberEvent.Described;
+import io.lograft.client.core.group.GroupMemberEvent.Joined;
+import io.lograft.client.core.group.GroupMemberEvent.PollsAgain;
+import io.lograft.client.core.group.GroupMemberEvent.Refused;
+import io.lograft.client.core.group.GroupMemberEvent.RevocationCompleted;
+import io.lograft.client.core.group.GroupMemberEvent.Subscribed;
+import io.lograft.client.core.group.GroupMemberEvent.Synced;
+import io.lograft.client.core.group.GroupMemberEvent.Tick;
+import io.lograft.client.core.group.GroupMemberEvent.Unsubscribed;
+import io.lograft.client.core.group.GroupMemberEvent.ViewChanged;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -43,14 +43,14 @@ import org.junit.jupiter.api.Test;
 class ClassicMembershipTest {
     private static final TopicId ORDERS = new TopicId(1, 2);
     private static final TopicId BILLS = new TopicId(3, 4);
-    private static final TopicSelection TO_ORDERS = TopicSelection.toTopics(List.of("orders"));
+    private static final TopicSubscription TO_ORDERS = TopicSubscription.toTopics(List.of("orders"));
     private static final List<Assignor> EAGER = List.of(new RangeAssignor());
     private static final List<Assignor> COOPERATIVE = List.of(new CooperativeStickyAssignor());
-    private static final ClassicCall HEARTBEAT_4 = new ClassicCall.Heartbeat(4, "me");
+    private static final ClassicGroupRequest HEARTBEAT_4 = new ClassicGroupRequest.Heartbeat(4, "me");
     private static final long HEARTBEAT_MS = 1_000;
     private static final long POLL_MS = 300_000;
 
-    private final List<MemberEffect> effects = new ArrayList<>();
+    private final List<GroupMemberEffect> effects = new ArrayList<>();
     private ClassicMembership member;
     private long nowMs = 1_000;
 
@@ -58,17 +58,18 @@ class ClassicMembershipTest {
     void aFollowerJoinsSyncsAndSendsHeartbeats() {
         start("", EAGER);
         Call join = call(on(new Subscribed(TO_ORDERS)));
-        assertThat(join.call()).isEqualTo(new ClassicCall.Join("", MemberSubscription.of("orders"), List.of("range")));
+        assertThat(join.call())
+                .isEqualTo(new ClassicGroupRequest.Join("", MemberSubscription.of("orders"), List.of("range")));
         assertThat(member.memberEpoch()).isZero();
 
         Call sync = call(on(joined(join, 7, "leader", Map.of())));
-        assertThat(sync.call()).isEqualTo(new ClassicCall.Sync(7, "me", Map.of()));
+        assertThat(sync.call()).isEqualTo(new ClassicGroupRequest.Sync(7, "me", Map.of()));
 
         assertThat(on(new Synced(sync.number(), partitions("orders", 0, 1))))
                 .containsExactly(new Assign(1, ids(ORDERS, 0, 1)));
         assertThat(member.memberEpoch()).isEqualTo(7);
         Call beat = heartbeat();
-        assertThat(beat.call()).isEqualTo(new ClassicCall.Heartbeat(7, "me"));
+        assertThat(beat.call()).isEqualTo(new ClassicGroupRequest.Heartbeat(7, "me"));
         assertThat(on(new Accepted(beat.number()))).isEmpty();
         assertThat(member.dueMs(nowMs)).isEqualTo(nowMs + HEARTBEAT_MS);
     }
@@ -80,7 +81,7 @@ class ClassicMembershipTest {
 
         Call sync = call(on(joined(join, 1, "me", both())));
 
-        assertThat(((ClassicCall.Sync) sync.call()).assignments())
+        assertThat(((ClassicGroupRequest.Sync) sync.call()).assignments())
                 .isEqualTo(Map.of("me", partitions("orders", 0, 1), "other", partitions("orders", 2, 3)));
     }
 
@@ -105,7 +106,7 @@ class ClassicMembershipTest {
 
         Call sync = call(on(new Joined(join.number(), 4, "range", "me", "me", both(), true)));
 
-        assertThat(((ClassicCall.Sync) sync.call()).assignments()).isEmpty();
+        assertThat(((ClassicGroupRequest.Sync) sync.call()).assignments()).isEmpty();
     }
 
     @Test
@@ -114,11 +115,11 @@ class ClassicMembershipTest {
         Call join = call(on(new Subscribed(TO_ORDERS)));
         Call sync = call(on(new Joined(join.number(), 4, "range", "me", "me", both(), true)));
 
-        List<MemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
+        List<GroupMemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
         Call question = (Call) synced.get(synced.size() - 1);
-        assertThat(question.call()).isInstanceOf(ClassicCall.Describe.class);
+        assertThat(question.call()).isInstanceOf(ClassicGroupRequest.Describe.class);
         Call heartbeat = call(on(refused(question, ErrorCode.NOT_COORDINATOR)));
-        assertThat(heartbeat.call()).isInstanceOf(ClassicCall.Heartbeat.class);
+        assertThat(heartbeat.call()).isInstanceOf(ClassicGroupRequest.Heartbeat.class);
         on(new Accepted(heartbeat.number()));
         question = heartbeat();
 
@@ -131,7 +132,7 @@ class ClassicMembershipTest {
         start("host-1", EAGER);
         Call join = call(on(new Subscribed(TO_ORDERS)));
         Call sync = call(on(new Joined(join.number(), 4, "range", "me", "me", both(), true)));
-        List<MemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
+        List<GroupMemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0, 1)));
         Call question = (Call) synced.get(synced.size() - 1);
 
         assertThat(on(new Described(question.number(), partitions("orders", 0, 1, 2, 3))))
@@ -147,11 +148,12 @@ class ClassicMembershipTest {
         assertThat(on(refused(heartbeat(), ErrorCode.REBALANCE_IN_PROGRESS)))
                 .containsExactly(new Revoke(1, ids(ORDERS, 0, 1)));
         Call beat = heartbeat();
-        assertThat(beat.call()).as("still there meanwhile").isInstanceOf(ClassicCall.Heartbeat.class);
+        assertThat(beat.call()).as("still there meanwhile").isInstanceOf(ClassicGroupRequest.Heartbeat.class);
         assertThat(on(refused(beat, ErrorCode.REBALANCE_IN_PROGRESS))).isEmpty();
 
-        Call join = call(on(new GaveUp(1, ids(ORDERS, 0, 1))));
-        assertThat(((ClassicCall.Join) join.call()).subscription().owned()).isEmpty();
+        Call join = call(on(new RevocationCompleted(1, ids(ORDERS, 0, 1))));
+        assertThat(((ClassicGroupRequest.Join) join.call()).subscription().owned())
+                .isEmpty();
         Call sync = call(on(joined(join, 8, "leader", Map.of())));
         assertThat(on(new Synced(sync.number(), partitions("orders", 1))))
                 .containsExactly(new Assign(1, ids(ORDERS, 1)));
@@ -163,15 +165,16 @@ class ClassicMembershipTest {
         stable(7, "leader", 0, 1);
 
         Call join = call(on(refused(heartbeat(), ErrorCode.REBALANCE_IN_PROGRESS)));
-        assertThat(((ClassicCall.Join) join.call()).subscription())
+        assertThat(((ClassicGroupRequest.Join) join.call()).subscription())
                 .isEqualTo(MemberSubscription.of("orders").withOwned(partitions("orders", 0, 1), 7));
         assertThat(member.memberEpoch()).as("it may commit").isEqualTo(7);
         Call sync = call(on(joined(join, 8, "leader", Map.of())));
 
         assertThat(on(new Synced(sync.number(), partitions("orders", 0, 2))))
                 .containsExactly(new Revoke(1, ids(ORDERS, 1)), new Assign(1, ids(ORDERS, 2)));
-        Call again = call(on(new GaveUp(1, ids(ORDERS, 1))));
-        assertThat(((ClassicCall.Join) again.call()).subscription().owned()).isEqualTo(partitions("orders", 0, 2));
+        Call again = call(on(new RevocationCompleted(1, ids(ORDERS, 1))));
+        assertThat(((ClassicGroupRequest.Join) again.call()).subscription().owned())
+                .isEqualTo(partitions("orders", 0, 2));
     }
 
     /** Others have read its partitions meanwhile, so it must not commit how far it got in them. */
@@ -181,14 +184,14 @@ class ClassicMembershipTest {
         stable(7, "leader", 0, 1);
         Call join = call(on(refused(heartbeat(), ErrorCode.REBALANCE_IN_PROGRESS)));
 
-        List<MemberEffect> joined = on(joined(join, 9, "leader", Map.of()));
+        List<GroupMemberEffect> joined = on(joined(join, 9, "leader", Map.of()));
         assertThat(joined).first().isEqualTo(new Lose(ids(ORDERS, 0, 1)));
         Call sync = (Call) joined.get(1);
-        assertThat(sync.call()).isEqualTo(new ClassicCall.Sync(9, "me", Map.of()));
+        assertThat(sync.call()).isEqualTo(new ClassicGroupRequest.Sync(9, "me", Map.of()));
 
-        List<MemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0)));
+        List<GroupMemberEffect> synced = on(new Synced(sync.number(), partitions("orders", 0)));
         assertThat(synced).first().isEqualTo(new Assign(2, ids(ORDERS, 0)));
-        assertThat(((ClassicCall.Join) ((Call) synced.get(1)).call()).subscription())
+        assertThat(((ClassicGroupRequest.Join) ((Call) synced.get(1)).call()).subscription())
                 .as("the group waits until it has given up the other one")
                 .isEqualTo(MemberSubscription.of("orders").withOwned(partitions("orders", 0), 9));
     }
@@ -212,7 +215,7 @@ class ClassicMembershipTest {
         on(new Synced(sync.number(), partitions("orders", 0, 1, 2, 3)));
         assertThat(on(new ViewChanged(view(4, -1)))).isEmpty();
 
-        assertThat(call(on(new ViewChanged(view(4, 2)))).call()).isInstanceOf(ClassicCall.Join.class);
+        assertThat(call(on(new ViewChanged(view(4, 2)))).call()).isInstanceOf(ClassicGroupRequest.Join.class);
     }
 
     @Test
@@ -226,14 +229,15 @@ class ClassicMembershipTest {
     @Test
     void aPatternIsLookedUpInWhatIsKnown() {
         start("", COOPERATIVE);
-        Call join = call(on(new Subscribed(TopicSelection.toPattern("(orders|bills|__x)"))));
-        assertThat(((ClassicCall.Join) join.call()).subscription().topics()).containsExactly("orders");
+        Call join = call(on(new Subscribed(TopicSubscription.toPattern("(orders|bills|__x)"))));
+        assertThat(((ClassicGroupRequest.Join) join.call()).subscription().topics())
+                .containsExactly("orders");
         Call sync = call(on(joined(join, 1, "leader", Map.of())));
         on(new Synced(sync.number(), partitions("orders", 0)));
 
         Call again = call(on(new ViewChanged(view(4, 1))));
 
-        assertThat(((ClassicCall.Join) again.call()).subscription().topics())
+        assertThat(((ClassicGroupRequest.Join) again.call()).subscription().topics())
                 .containsExactlyInAnyOrder("orders", "bills");
     }
 
@@ -253,21 +257,22 @@ class ClassicMembershipTest {
         start("", COOPERATIVE);
         stable(7, "leader", 0, 1);
 
-        assertThat(on(new Subscribed(TopicSelection.toTopics(List.of("bills")))))
+        assertThat(on(new Subscribed(TopicSubscription.toTopics(List.of("bills")))))
                 .containsExactly(new Revoke(1, ids(ORDERS, 0, 1)));
-        Call join = call(on(new GaveUp(1, ids(ORDERS, 0, 1))));
-        assertThat(((ClassicCall.Join) join.call()).subscription().topics()).containsExactly("bills");
+        Call join = call(on(new RevocationCompleted(1, ids(ORDERS, 0, 1))));
+        assertThat(((ClassicGroupRequest.Join) join.call()).subscription().topics())
+                .containsExactly("bills");
     }
 
     @Test
     void whoSubscribesAnewWhileItJoinsTellsSoAfterwards() {
         start("", COOPERATIVE);
         Call join = call(on(new Subscribed(TO_ORDERS)));
-        assertThat(on(new Subscribed(TopicSelection.toTopics(List.of("bills")))))
+        assertThat(on(new Subscribed(TopicSubscription.toTopics(List.of("bills")))))
                 .isEmpty();
         Call sync = call(on(joined(join, 1, "leader", Map.of())));
 
-        List<MemberEffect> after = on(new Synced(sync.number(), partitions("orders", 0)));
+        List<GroupMemberEffect> after = on(new Synced(sync.number(), partitions("orders", 0)));
 
         assertThat(after).containsExactly(new Assign(1, ids(ORDERS, 0)), new Revoke(1, ids(ORDERS, 0)));
     }
@@ -280,7 +285,7 @@ class ClassicMembershipTest {
 
         Call again = call(on(refused(sync, ErrorCode.REBALANCE_IN_PROGRESS)));
 
-        assertThat(((ClassicCall.Join) again.call()).memberId()).isEqualTo("me");
+        assertThat(((ClassicGroupRequest.Join) again.call()).memberId()).isEqualTo("me");
     }
 
     @Test
@@ -288,13 +293,16 @@ class ClassicMembershipTest {
         start("", COOPERATIVE);
         stable(7, "leader", 0, 1);
 
-        List<MemberEffect> after = on(refused(heartbeat(), ErrorCode.UNKNOWN_MEMBER));
+        List<GroupMemberEffect> after = on(refused(heartbeat(), ErrorCode.UNKNOWN_MEMBER));
 
         assertThat(after.get(0)).isEqualTo(new Lose(ids(ORDERS, 0, 1)));
         assertThat(((Call) after.get(1)).call())
-                .isEqualTo(new ClassicCall.Join("", MemberSubscription.of("orders"), List.of("cooperative-sticky")));
+                .isEqualTo(new ClassicGroupRequest.Join(
+                        "", MemberSubscription.of("orders"), List.of("cooperative-sticky")));
         assertThat(member.memberEpoch()).isZero();
-        assertThat(on(new GaveUp(1, ids(ORDERS, 0)))).as("of the stay before").isEmpty();
+        assertThat(on(new RevocationCompleted(1, ids(ORDERS, 0))))
+                .as("of the stay before")
+                .isEmpty();
     }
 
     @Test
@@ -302,10 +310,11 @@ class ClassicMembershipTest {
         start("", COOPERATIVE);
         stable(7, "leader", 0);
 
-        List<MemberEffect> after = on(refused(heartbeat(), ErrorCode.ILLEGAL_GENERATION));
+        List<GroupMemberEffect> after = on(refused(heartbeat(), ErrorCode.ILLEGAL_GENERATION));
 
         assertThat(after.get(0)).isEqualTo(new Lose(ids(ORDERS, 0)));
-        assertThat(((ClassicCall.Join) ((Call) after.get(1)).call()).memberId()).isEqualTo("me");
+        assertThat(((ClassicGroupRequest.Join) ((Call) after.get(1)).call()).memberId())
+                .isEqualTo("me");
     }
 
     @Test
@@ -336,7 +345,7 @@ class ClassicMembershipTest {
         start("", EAGER);
         stable(7, "leader", 0);
         Call leave = call(on(Unsubscribed.INSTANCE));
-        assertThat(leave.call()).isEqualTo(new ClassicCall.Leave("me"));
+        assertThat(leave.call()).isEqualTo(new ClassicGroupRequest.Leave("me"));
         assertThat(on(new Accepted(leave.number()))).containsExactly(Left.INSTANCE);
 
         start("host-1", EAGER);
@@ -352,7 +361,7 @@ class ClassicMembershipTest {
 
         Call leave = call(on(joined(join, 1, "leader", Map.of())));
 
-        assertThat(leave.call()).isEqualTo(new ClassicCall.Leave("me"));
+        assertThat(leave.call()).isEqualTo(new ClassicGroupRequest.Leave("me"));
     }
 
     @Test
@@ -362,12 +371,12 @@ class ClassicMembershipTest {
         long idleSinceMs = nowMs;
         nowMs += POLL_MS;
 
-        List<MemberEffect> after = on(new Tick(idleSinceMs));
+        List<GroupMemberEffect> after = on(new Tick(idleSinceMs));
 
         assertThat(after.get(0)).isEqualTo(new Lose(ids(ORDERS, 0)));
         assertThat(member.isStale()).isTrue();
         on(new Accepted(((Call) after.get(1)).number()));
-        assertThat(call(on(PollsAgain.INSTANCE)).call()).isInstanceOf(ClassicCall.Join.class);
+        assertThat(call(on(PollsAgain.INSTANCE)).call()).isInstanceOf(ClassicGroupRequest.Join.class);
     }
 
     @Test
@@ -435,13 +444,13 @@ class ClassicMembershipTest {
         return new ClusterView.Topic(name, id, Collections.nCopies(partitions, new ClusterView.Partition(1, 1)));
     }
 
-    private List<MemberEffect> on(MemberEvent event) {
+    private List<GroupMemberEffect> on(GroupMemberEvent event) {
         effects.clear();
         member.on(event, nowMs, effects);
         return List.copyOf(effects);
     }
 
-    private static Call call(List<MemberEffect> effects) {
+    private static Call call(List<GroupMemberEffect> effects) {
         assertThat(effects).hasSize(1).first().isInstanceOf(Call.class);
         return (Call) effects.get(0);
     }

@@ -2,19 +2,19 @@ package io.lograft.client.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.group.MemberEffect.Assign;
-import io.lograft.client.core.group.MemberEffect.Fail;
-import io.lograft.client.core.group.MemberEffect.Left;
-import io.lograft.client.core.group.MemberEffect.Lose;
-import io.lograft.client.core.group.MemberEffect.Revoke;
-import io.lograft.client.core.group.MemberEffect.Send;
-import io.lograft.client.core.group.MemberEvent.Answered;
-import io.lograft.client.core.group.MemberEvent.GaveUp;
-import io.lograft.client.core.group.MemberEvent.PollsAgain;
-import io.lograft.client.core.group.MemberEvent.Refused;
-import io.lograft.client.core.group.MemberEvent.Subscribed;
-import io.lograft.client.core.group.MemberEvent.Tick;
-import io.lograft.client.core.group.MemberEvent.Unsubscribed;
+import io.lograft.client.core.group.GroupMemberEffect.Assign;
+import io.lograft.client.core.group.GroupMemberEffect.Fail;
+import io.lograft.client.core.group.GroupMemberEffect.Left;
+import io.lograft.client.core.group.GroupMemberEffect.Lose;
+import io.lograft.client.core.group.GroupMemberEffect.Revoke;
+import io.lograft.client.core.group.GroupMemberEffect.Send;
+import io.lograft.client.core.group.GroupMemberEvent.HeartbeatAccepted;
+import io.lograft.client.core.group.GroupMemberEvent.PollsAgain;
+import io.lograft.client.core.group.GroupMemberEvent.Refused;
+import io.lograft.client.core.group.GroupMemberEvent.RevocationCompleted;
+import io.lograft.client.core.group.GroupMemberEvent.Subscribed;
+import io.lograft.client.core.group.GroupMemberEvent.Tick;
+import io.lograft.client.core.group.GroupMemberEvent.Unsubscribed;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -36,8 +36,8 @@ class GroupMembershipTest {
     private static final PartitionId A = new PartitionId(TOPIC, 0);
     private static final PartitionId B = new PartitionId(TOPIC, 1);
     private static final PartitionId C = new PartitionId(TOPIC, 2);
-    private static final TopicSelection ORDERS = TopicSelection.toTopics(List.of("orders"));
-    private static final TopicSelection BILLS = TopicSelection.toTopics(List.of("bills"));
+    private static final TopicSubscription ORDERS = TopicSubscription.toTopics(List.of("orders"));
+    private static final TopicSubscription BILLS = TopicSubscription.toTopics(List.of("bills"));
     private static final int INTERVAL_MS = 3_000;
     private static final long POLL_MS = 300_000;
 
@@ -50,7 +50,7 @@ class GroupMembershipTest {
         assertThat(join).isEqualTo(new Send(1, 0, ORDERS, Set.of(), 0));
         assertThat(member.memberEpoch()).isZero();
 
-        List<MemberEffect> effects = on(answer(join, 5, A, B));
+        List<GroupMemberEffect> effects = on(answer(join, 5, A, B));
 
         assertThat(effects)
                 .containsExactly(new Assign(1, Set.of(A, B)), new Send(2, 5, ORDERS, Set.of(A, B), INTERVAL_MS));
@@ -72,7 +72,7 @@ class GroupMembershipTest {
         assertThat(still.maxWaitMs()).isZero();
         assertThat(on(answer(still, 6, A, C))).isEmpty();
 
-        Send given = onlySend(on(new GaveUp(1, Set.of(B))));
+        Send given = onlySend(on(new RevocationCompleted(1, Set.of(B))));
         assertThat(given.owned()).containsExactlyInAnyOrder(A, C);
         assertThat(given.maxWaitMs()).isEqualTo(INTERVAL_MS);
     }
@@ -85,7 +85,7 @@ class GroupMembershipTest {
         Send still = onlySend(on(new Tick(Tick.POLLING)));
 
         assertThat(on(answer(still, 7, A, B))).isEmpty();
-        Send given = onlySend(on(new GaveUp(1, Set.of(B))));
+        Send given = onlySend(on(new RevocationCompleted(1, Set.of(B))));
         assertThat(given.owned()).containsExactly(A);
         assertThat(on(answer(given, 7, A, B)).get(0)).isEqualTo(new Assign(1, Set.of(B)));
     }
@@ -143,7 +143,9 @@ class GroupMembershipTest {
 
         assertThat(on(answer(waiting, 5, A))).isEmpty();
         assertThat(on(answer(again, 9, B)).get(0)).isEqualTo(new Assign(2, Set.of(B)));
-        assertThat(on(new GaveUp(1, Set.of(B)))).as("of the stay before").isEmpty();
+        assertThat(on(new RevocationCompleted(1, Set.of(B))))
+                .as("of the stay before")
+                .isEmpty();
     }
 
     @Test
@@ -219,7 +221,7 @@ class GroupMembershipTest {
         assertThat(member.dueMs(nowMs)).isEqualTo(nowMs + 1);
         nowMs++;
 
-        List<MemberEffect> effects = on(new Tick(idleSinceMs));
+        List<GroupMemberEffect> effects = on(new Tick(idleSinceMs));
         assertThat(effects.get(0)).isEqualTo(new Lose(Set.of(A, B)));
         Send leave = (Send) effects.get(1);
         assertThat(leave.memberEpoch()).isEqualTo(GroupMembership.LEAVE);
@@ -249,7 +251,7 @@ class GroupMembershipTest {
         private final Random random;
         private final long seed;
         private final List<GroupMembership> members = new ArrayList<>();
-        private final List<List<MemberEffect>> mail = new ArrayList<>();
+        private final List<List<GroupMemberEffect>> mail = new ArrayList<>();
         private final List<Set<PartitionId>> read = new ArrayList<>();
         private final Map<Integer, Set<PartitionId>> held = new HashMap<>();
         /** Those that do not know it yet; others may read what they read. */
@@ -302,30 +304,30 @@ class GroupMembershipTest {
             return all;
         }
 
-        private void on(int who, MemberEvent event) {
+        private void on(int who, GroupMemberEvent event) {
             members.get(who).on(event, nowMs, mail.get(who));
         }
 
-        private void carryOut(int who, MemberEffect effect, boolean isCalm) {
+        private void carryOut(int who, GroupMemberEffect effect, boolean isCalm) {
             if (effect instanceof Assign assign) {
                 assertThat(read.get(who)).as("seed %d", seed).doesNotContainAnyElementsOf(assign.partitions());
                 read.get(who).addAll(assign.partitions());
             } else if (effect instanceof Revoke revoke) {
                 assertThat(read.get(who)).as("seed %d", seed).containsAll(revoke.partitions());
                 read.get(who).removeAll(revoke.partitions());
-                on(who, new GaveUp(revoke.stay(), revoke.partitions()));
+                on(who, new RevocationCompleted(revoke.incarnation(), revoke.partitions()));
             } else if (effect instanceof Lose lose) {
                 assertThat(read.get(who)).as("seed %d", seed).isEqualTo(lose.partitions());
                 read.get(who).clear();
                 thrownOut.remove(who);
             } else if (effect instanceof Send send) {
-                MemberEvent answer = coordinate(who, send);
+                GroupMemberEvent answer = coordinate(who, send);
                 boolean isLost = !isCalm && random.nextInt(5) == 0;
                 on(who, isLost ? new Refused(send.number(), new Failure(ErrorCode.UNAVAILABLE, "lost")) : answer);
             }
         }
 
-        private MemberEvent coordinate(int who, Send send) {
+        private GroupMemberEvent coordinate(int who, Send send) {
             if (send.memberEpoch() == GroupMembership.JOIN) {
                 held.put(who, new TreeSet<>());
                 if (read.get(who).isEmpty() && mail.get(who).isEmpty()) {
@@ -349,7 +351,7 @@ class GroupMembershipTest {
                 }
             }
             target.retainAll(held.get(who));
-            return new Answered(send.number(), epoch, target, INTERVAL_MS);
+            return new HeartbeatAccepted(send.number(), epoch, target, INTERVAL_MS);
         }
     }
 
@@ -359,21 +361,21 @@ class GroupMembershipTest {
         return (Send) on(answer(join, epoch, partitions)).get(1);
     }
 
-    private static Answered answer(Send send, int epoch, PartitionId... partitions) {
-        return new Answered(send.number(), epoch, Set.of(partitions), INTERVAL_MS);
+    private static HeartbeatAccepted answer(Send send, int epoch, PartitionId... partitions) {
+        return new HeartbeatAccepted(send.number(), epoch, Set.of(partitions), INTERVAL_MS);
     }
 
     private static Refused refused(Send send, ErrorCode code) {
         return new Refused(send.number(), new Failure(code, "no"));
     }
 
-    private List<MemberEffect> on(MemberEvent event) {
-        List<MemberEffect> effects = new ArrayList<>();
+    private List<GroupMemberEffect> on(GroupMemberEvent event) {
+        List<GroupMemberEffect> effects = new ArrayList<>();
         member.on(event, nowMs, effects);
         return effects;
     }
 
-    private static Send onlySend(List<MemberEffect> effects) {
+    private static Send onlySend(List<GroupMemberEffect> effects) {
         assertThat(effects).hasSize(1).first().isInstanceOf(Send.class);
         return (Send) effects.get(0);
     }

@@ -3,8 +3,8 @@ package io.lograft.client.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.LogPlace;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -18,14 +18,14 @@ class PendingAssignmentsTest {
     private static final TopicId ORDERS = new TopicId(1, 2);
     private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
     private static final PartitionId SECOND = new PartitionId(ORDERS, 1);
-    private static final CommitPoint AT_7 = new CommitPoint(7, 0, "");
+    private static final OffsetCommitEntry AT_7 = new OffsetCommitEntry(7, 0, "");
 
     private final PendingAssignments arrivals = new PendingAssignments();
-    private final StartPositions beginnings = new StartPositions();
+    private final ConsumerStartPositions beginnings = new ConsumerStartPositions();
 
     @Test
     void aPartitionGetsToTheApplicationWithItsNameAndItsStart() {
-        beginnings.subscribed(TopicSelection.toTopics(List.of("orders")), view(2));
+        beginnings.subscribed(TopicSubscription.toTopics(List.of("orders")), view(2));
         arrivals.add(Set.of(FIRST, SECOND));
         assertThat(arrivals.deliver(view(2), beginnings)).isEmpty();
         assertThat(arrivals.beginFetch()).isTrue();
@@ -37,7 +37,7 @@ class PendingAssignmentsTest {
         assertThat(arrivals.deliver(view(2), beginnings))
                 .containsOnly(Map.entry(
                         new TopicPartition("orders", 1),
-                        new PendingAssignments.Start(SECOND, null, LogPlace.at(LogEdge.LATEST))));
+                        new PendingAssignments.Start(SECOND, null, SeekTarget.at(LogStartOrEnd.LATEST))));
         assertThat(arrivals.beginFetch()).isFalse();
     }
 
@@ -45,7 +45,7 @@ class PendingAssignmentsTest {
     void offsetsThatWereAskedForBeforeAPartitionWasTakenBackAreAskedForAgain() {
         arrivals.add(Set.of(FIRST));
         arrivals.beginFetch();
-        assertThat(arrivals.takeBack(Set.of(FIRST, SECOND))).containsExactly(FIRST);
+        assertThat(arrivals.revoke(Set.of(FIRST, SECOND))).containsExactly(FIRST);
         arrivals.add(Set.of(FIRST));
 
         arrivals.fetched(Map.of(FIRST, AT_7), Map.of());

@@ -24,7 +24,7 @@ class NamedSenderTest {
 
     private final PartitionAccumulator source = new PartitionAccumulator(4_096, Compression.GZIP, ID);
     private PartitionSender sender =
-            new PartitionSender(PARTITION, new SenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID), source);
+            new PartitionSender(PARTITION, new PartitionSenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID), source);
     private final List<String> outcomes = new ArrayList<>();
     private long nowMs = 100_000;
     private boolean hasOwnTime = true;
@@ -50,21 +50,22 @@ class NamedSenderTest {
     void aRefusedBatchThatExpiresWhileItsRetryIsUnderWayMayBeWritten() {
         refuse(sent(add(7)).get(0), ErrorCode.BUSY);
         nowMs += DELIVERY_MS - 1;
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).hasSize(1);
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).hasSize(1);
         nowMs++;
-        on(SenderEvent.Wake.INSTANCE);
+        on(PartitionSenderEvent.Wake.INSTANCE);
         assertThat(outcomes).containsExactly("7 REQUEST_TIMED_OUT");
     }
 
     @Test
     void aBatchLingersWhereThatIsAsked() {
-        sender = new PartitionSender(PARTITION, new SenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID, 3), source);
-        assertThat(add(7)).contains(new SenderEffect.WakeAt(nowMs + 3));
+        sender = new PartitionSender(
+                PARTITION, new PartitionSenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID, 3), source);
+        assertThat(add(7)).contains(new PartitionSenderEffect.WakeAt(nowMs + 3));
         assertThat(sent(add(8))).isEmpty();
 
         nowMs += 3;
 
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE)))
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE)))
                 .extracting(ProducerBatch::recordCount)
                 .containsExactly(2);
     }
@@ -75,12 +76,12 @@ class NamedSenderTest {
         add(8);
         add(11);
         add(20);
-        on(SenderEvent.TakesGaps.INSTANCE);
+        on(PartitionSenderEvent.GapsSupported.INSTANCE);
 
         ProducerBatch second = sent(acknowledge(first, 0)).get(0);
 
         assertThat(second.recordCount()).isEqualTo(3);
-        assertThat(second.leavesOut()).isTrue();
+        assertThat(second.hasSequenceGaps()).isTrue();
         assertThat(second.firstSequence()).isEqualTo(8);
         assertThat(second.previousSequence()).isEqualTo(7);
         assertThat(header(second).baseSequence()).isEqualTo(18);
@@ -108,8 +109,8 @@ class NamedSenderTest {
         ProducerBatch first = sent(add(3)).get(0);
         add(4);
         add(5);
-        List<SenderEffect> effects = refuse(sent(acknowledge(first, 0)).get(0), ErrorCode.LOG_TRUNCATED);
-        assertThat(effects).anyMatch(SenderEffect.Stop.class::isInstance);
+        List<PartitionSenderEffect> effects = refuse(sent(acknowledge(first, 0)).get(0), ErrorCode.LOG_TRUNCATED);
+        assertThat(effects).anyMatch(PartitionSenderEffect.Stop.class::isInstance);
         assertThat(outcomes).containsExactly("3@0", "4 LOG_TRUNCATED", "5 LOG_TRUNCATED");
     }
 
@@ -130,12 +131,12 @@ class NamedSenderTest {
 
     @Test
     void whereTheFirstRecordGotLostAPartitionThatKnowsNothingTakesNoneBehindIt() {
-        on(new SenderEvent.LeaderIs(1, 0));
+        on(new PartitionSenderEvent.LeaderIs(1, 0));
         source.prepareFor(new Outcome(3, hasOwnTime, outcomes));
         ProducerBatch second = sent(add(4)).get(0);
         assertThat(second.previousSequence()).isEqualTo(3);
-        List<SenderEffect> effects = refuse(second, ErrorCode.UNKNOWN_PRODUCER);
-        assertThat(effects).anyMatch(SenderEffect.Stop.class::isInstance);
+        List<PartitionSenderEffect> effects = refuse(second, ErrorCode.UNKNOWN_PRODUCER);
+        assertThat(effects).anyMatch(PartitionSenderEffect.Stop.class::isInstance);
     }
 
     @Test
@@ -184,7 +185,7 @@ class NamedSenderTest {
         hasOwnTime = false;
         ProducerBatch whole = batchOf(20, 2);
         ProducerBatch first = sent(refuse(whole, ErrorCode.INVALID_TIMESTAMP)).get(0);
-        assertThat(refuse(first, ErrorCode.INVALID_TIMESTAMP)).anyMatch(SenderEffect.Stop.class::isInstance);
+        assertThat(refuse(first, ErrorCode.INVALID_TIMESTAMP)).anyMatch(PartitionSenderEffect.Stop.class::isInstance);
         assertThat(outcomes).containsExactly("20 INVALID_TIMESTAMP", "21 INVALID_TIMESTAMP");
     }
 
@@ -213,10 +214,10 @@ class NamedSenderTest {
         add(4);
         add(9);
         nowMs += DELIVERY_MS;
-        List<SenderEffect> effects = on(SenderEvent.Wake.INSTANCE);
+        List<PartitionSenderEffect> effects = on(PartitionSenderEvent.Wake.INSTANCE);
 
         assertThat(outcomes).containsExactly("3 REQUEST_TIMED_OUT", "4 REQUEST_TIMED_OUT", "9 REQUEST_TIMED_OUT");
-        assertThat(effects).anyMatch(SenderEffect.Stop.class::isInstance);
+        assertThat(effects).anyMatch(PartitionSenderEffect.Stop.class::isInstance);
         assertThat(sent(add(10))).isEmpty();
         assertThat(outcomes).endsWith("10 REQUEST_TIMED_OUT");
     }
@@ -233,7 +234,7 @@ class NamedSenderTest {
     @Test
     void batchesThatWereRefusedBehindABadRecordGoAgainOneByOne() {
         List<ProducerBatch> inFlight = fullBatches(2, 4);
-        SenderEvent late = new SenderEvent.Refused(
+        PartitionSenderEvent late = new PartitionSenderEvent.Refused(
                 inFlight.get(1), inFlight.get(1).correlationId(), new Failure(ErrorCode.LOG_TRUNCATED, "no"));
         assertThat(sent(refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE)))
                 .extracting(ProducerBatch::previousSequence)
@@ -251,13 +252,13 @@ class NamedSenderTest {
         refuse(inFlight.get(1), ErrorCode.LOG_TRUNCATED);
         refuse(inFlight.get(0), ErrorCode.BUSY);
         nowMs += DELIVERY_MS / 2;
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(inFlight.get(0));
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).containsExactly(inFlight.get(0));
         assertThat(sent(acknowledge(inFlight.get(0), 1))).containsExactly(inFlight.get(1));
     }
 
     /** Returns those that leave when sequence 1 is acknowledged. */
     private List<ProducerBatch> fullBatches(long first, long last) {
-        on(SenderEvent.TakesGaps.INSTANCE);
+        on(PartitionSenderEvent.GapsSupported.INSTANCE);
         ProducerBatch before = sent(add(1)).get(0);
         for (long sequence = first; sequence <= last; sequence++) {
             assertThat(sent(add(sequence))).isEmpty();
@@ -276,8 +277,8 @@ class NamedSenderTest {
         return batch;
     }
 
-    private List<SenderEffect> add(long sequence) {
-        on(new SenderEvent.LeaderIs(1, 0));
+    private List<PartitionSenderEffect> add(long sequence) {
+        on(new PartitionSenderEvent.LeaderIs(1, 0));
         Outcome outcome = new Outcome(sequence, hasOwnTime, outcomes);
         source.prepareFor(outcome);
         source.grant(source.missingBytes(100));
@@ -286,34 +287,34 @@ class NamedSenderTest {
         if (source.append(5, value, value, headers, outcome) != PartitionAccumulator.Appended.ADDED) {
             source.opened(nowMs);
         }
-        return on(SenderEvent.Wake.INSTANCE);
+        return on(PartitionSenderEvent.Wake.INSTANCE);
     }
 
-    private List<SenderEffect> acknowledge(ProducerBatch batch, long offset) {
-        return on(new SenderEvent.Acknowledged(batch, new BatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
+    private List<PartitionSenderEffect> acknowledge(ProducerBatch batch, long offset) {
+        return on(new PartitionSenderEvent.Acknowledged(batch, new BatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
     }
 
-    private List<SenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
-        return on(new SenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "no")));
+    private List<PartitionSenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
+        return on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "no")));
     }
 
-    private List<SenderEffect> on(SenderEvent event) {
-        List<SenderEffect> effects = new ArrayList<>();
+    private List<PartitionSenderEffect> on(PartitionSenderEvent event) {
+        List<PartitionSenderEffect> effects = new ArrayList<>();
         sender.on(event, nowMs, effects);
-        for (SenderEffect effect : effects) {
-            if (effect instanceof SenderEffect.Acknowledge acknowledge) {
+        for (PartitionSenderEffect effect : effects) {
+            if (effect instanceof PartitionSenderEffect.Acknowledge acknowledge) {
                 acknowledge.batch().acknowledge(acknowledge.ack());
-            } else if (effect instanceof SenderEffect.Fail fail) {
+            } else if (effect instanceof PartitionSenderEffect.Fail fail) {
                 fail.batch().fail(fail.failure());
             }
         }
         return effects;
     }
 
-    private static List<ProducerBatch> sent(List<SenderEffect> effects) {
+    private static List<ProducerBatch> sent(List<PartitionSenderEffect> effects) {
         return effects.stream()
-                .filter(SenderEffect.Send.class::isInstance)
-                .map(effect -> ((SenderEffect.Send) effect).batch())
+                .filter(PartitionSenderEffect.Send.class::isInstance)
+                .map(effect -> ((PartitionSenderEffect.Send) effect).batch())
                 .toList();
     }
 
@@ -332,7 +333,8 @@ class NamedSenderTest {
         return values;
     }
 
-    private record Outcome(long sequence, boolean hasOwnTime, List<String> outcomes) implements RecordOutcome {
+    private record Outcome(long sequence, boolean hasExplicitTimestamp, List<String> outcomes)
+            implements ProducedRecordCallback {
         @Override
         public void acknowledged(BatchAck ack, int index) {
             outcomes.add(sequence + "@" + (ack.baseOffset() + index));

@@ -22,7 +22,7 @@ class PartitionSenderTest {
 
     private final PartitionAccumulator source = new PartitionAccumulator(4_096, Compression.NONE);
     private PartitionSender sender =
-            new PartitionSender(PARTITION, new SenderConfig(5, 5, DELIVERY_MS, 400, true, true), source);
+            new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, true, true), source);
     private final List<String> outcomes = new ArrayList<>();
     private long nowMs = 100_000;
 
@@ -46,28 +46,30 @@ class PartitionSenderTest {
         add("a");
         for (int i = 0; i < 5; i++) {
             nowMs += DELIVERY_MS - 1;
-            assertThat(on(new SenderEvent.Throttled(1))).noneMatch(SenderEffect.SuspectBroker.class::isInstance);
+            assertThat(on(new PartitionSenderEvent.Throttled(1)))
+                    .noneMatch(PartitionSenderEffect.SuspectBroker.class::isInstance);
         }
         assertThat(outcomes).isEmpty();
 
         nowMs += DELIVERY_MS;
-        on(new SenderEvent.Throttled(2));
+        on(new PartitionSenderEvent.Throttled(2));
         assertThat(outcomes).containsExactly("a REQUEST_TIMED_OUT");
     }
 
     @Test
     void aFailedBatchOfATransactionFailsTheRestAndKeepsTheIdentity() {
-        on(new SenderEvent.LeaderIs(1, 0));
-        on(new SenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
+        on(new PartitionSenderEvent.LeaderIs(1, 0));
+        on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
         ProducerBatch first = sent(add("a")).get(0);
         add("b");
 
-        assertThat(refuse(first, ErrorCode.OUT_OF_ORDER_SEQUENCE)).allMatch(SenderEffect.Fail.class::isInstance);
-        assertThat(add("c")).allMatch(SenderEffect.Fail.class::isInstance);
+        assertThat(refuse(first, ErrorCode.OUT_OF_ORDER_SEQUENCE))
+                .allMatch(PartitionSenderEffect.Fail.class::isInstance);
+        assertThat(add("c")).allMatch(PartitionSenderEffect.Fail.class::isInstance);
         assertThat(outcomes)
                 .containsExactly("a OUT_OF_ORDER_SEQUENCE", "b OUT_OF_ORDER_SEQUENCE", "c OUT_OF_ORDER_SEQUENCE");
 
-        on(new SenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 1, true)));
+        on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 1, true)));
         assertThat(sequence(sent(add("d")).get(0))).isZero();
     }
 
@@ -78,19 +80,19 @@ class PartitionSenderTest {
         add("b");
         first.fail(new Failure(ErrorCode.BUSY, "completed without the sender"));
 
-        List<SenderEffect> effects = on(new SenderEvent.LeaderIs(2, 9));
+        List<PartitionSenderEffect> effects = on(new PartitionSenderEvent.LeaderIs(2, 9));
         assertThat(sent(effects)).isEmpty();
-        assertThat(effects).anyMatch(SenderEffect.Stop.class::isInstance);
+        assertThat(effects).anyMatch(PartitionSenderEffect.Stop.class::isInstance);
 
-        on(new SenderEvent.IdentityGranted(SECOND));
+        on(new PartitionSenderEvent.IdentityGranted(SECOND));
         assertThat(sent(add("c"))).isEmpty();
         assertThat(outcomes).containsExactly("a BUSY", "b INTERNAL", "c INTERNAL");
     }
 
     @Test
     void theHalvesOfABatchStayInItsTransaction() {
-        on(new SenderEvent.LeaderIs(1, 0));
-        on(new SenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
+        on(new PartitionSenderEvent.LeaderIs(1, 0));
+        on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
         append("a");
 
         List<ProducerBatch> halves = sent(refuse(sent(add("b")).get(0), ErrorCode.RECORD_TOO_LARGE));
@@ -108,39 +110,39 @@ class PartitionSenderTest {
         for (int failures = 1; failures <= 4; failures++) {
             refuse(batch, ErrorCode.UNAVAILABLE);
             nowMs += Backoff.REQUESTS.delayMs(failures);
-            assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(batch);
+            assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).containsExactly(batch);
         }
-        on(new SenderEvent.LeaderIs(2, 9));
+        on(new PartitionSenderEvent.LeaderIs(2, 9));
 
         refuse(batch, ErrorCode.UNAVAILABLE);
         nowMs += Backoff.REQUESTS.firstMs();
 
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(batch);
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).containsExactly(batch);
     }
 
     @Test
     void anOpenBatchLingersOnlySoLong() {
         start();
         add("a");
-        List<SenderEffect> effects = add("b");
-        assertThat(effects).contains(new SenderEffect.WakeAt(nowMs + 5));
+        List<PartitionSenderEffect> effects = add("b");
+        assertThat(effects).contains(new PartitionSenderEffect.WakeAt(nowMs + 5));
 
         nowMs += 5;
 
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).hasSize(1);
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).hasSize(1);
     }
 
     @Test
     void aBatchLingersWithNoneInFlightWhereThatIsAsked() {
         startWithLingerMin(3);
-        assertThat(add("a")).containsExactly(new SenderEffect.WakeAt(nowMs + 3));
+        assertThat(add("a")).containsExactly(new PartitionSenderEffect.WakeAt(nowMs + 3));
         nowMs += 2;
-        assertThat(on(SenderEvent.Wake.INSTANCE)).isEmpty();
+        assertThat(on(PartitionSenderEvent.Wake.INSTANCE)).isEmpty();
         append("b");
 
         nowMs += 1;
 
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE)))
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE)))
                 .extracting(ProducerBatch::recordCount)
                 .containsExactly(2);
     }
@@ -149,14 +151,14 @@ class PartitionSenderTest {
     void neitherAnAnswerNorAShorterLingerEndsTheLeastWait() {
         startWithLingerMin(20);
         ProducerBatch first = fill(1).get(0);
-        assertThat(add("a")).containsExactly(new SenderEffect.WakeAt(nowMs + 20));
+        assertThat(add("a")).containsExactly(new PartitionSenderEffect.WakeAt(nowMs + 20));
         nowMs += 19;
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).isEmpty();
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).isEmpty();
         assertThat(sent(acknowledge(first, 0))).isEmpty();
 
         nowMs += 1;
 
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).hasSize(1);
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).hasSize(1);
     }
 
     @Test
@@ -164,7 +166,7 @@ class PartitionSenderTest {
         startWithLingerMin(20);
         add("a");
 
-        ProducerBatch first = sent(on(SenderEvent.BufferFull.INSTANCE)).get(0);
+        ProducerBatch first = sent(on(PartitionSenderEvent.BufferFull.INSTANCE)).get(0);
 
         acknowledge(first, 0);
         nowMs += 1;
@@ -175,11 +177,11 @@ class PartitionSenderTest {
     void recordsLeaveWithOtherPartitionsAndTheNextOnesLingerAgain() {
         startWithLingerMin(20);
         add("a");
-        assertThat(sent(on(SenderEvent.OthersLeave.INSTANCE))).hasSize(1);
+        assertThat(sent(on(PartitionSenderEvent.OtherLingerEnded.INSTANCE))).hasSize(1);
 
         assertThat(sent(add("b"))).isEmpty();
 
-        assertThat(sent(on(SenderEvent.OthersLeave.INSTANCE)))
+        assertThat(sent(on(PartitionSenderEvent.OtherLingerEnded.INSTANCE)))
                 .extracting(batch -> sequence(batch))
                 .containsExactly(1);
     }
@@ -190,7 +192,7 @@ class PartitionSenderTest {
         fill(1);
         add("a");
 
-        assertThat(sent(on(SenderEvent.OthersLeave.INSTANCE))).isEmpty();
+        assertThat(sent(on(PartitionSenderEvent.OtherLingerEnded.INSTANCE))).isEmpty();
     }
 
     @Test
@@ -200,7 +202,7 @@ class PartitionSenderTest {
         long dueMs = nowMs + 20;
         assertThat(sender.endsLingerAt(dueMs)).isTrue();
 
-        on(SenderEvent.OthersLeave.INSTANCE);
+        on(PartitionSenderEvent.OtherLingerEnded.INSTANCE);
         assertThat(sender.endsLingerAt(dueMs)).isFalse();
         nowMs += 1;
         add("b");
@@ -212,22 +214,22 @@ class PartitionSenderTest {
     void anAnswerShortensTheWaitToTheLeast() {
         startWithLingerMin(2);
         ProducerBatch first = fill(1).get(0);
-        assertThat(add("a")).containsExactly(new SenderEffect.WakeAt(nowMs + 5));
+        assertThat(add("a")).containsExactly(new PartitionSenderEffect.WakeAt(nowMs + 5));
 
-        assertThat(acknowledge(first, 0)).contains(new SenderEffect.WakeAt(nowMs + 2));
+        assertThat(acknowledge(first, 0)).contains(new PartitionSenderEffect.WakeAt(nowMs + 2));
     }
 
     @Test
     void recordsThatAreDueButHaveNoLeaderDoNotWakeTheSenderAgainAndAgain() {
         startWithLingerMin(3);
-        on(new SenderEvent.LeaderIs(-1, 1));
+        on(new PartitionSenderEvent.LeaderIs(-1, 1));
         add("a");
         long expiresMs = nowMs + DELIVERY_MS;
 
         nowMs += 3;
 
-        assertThat(on(SenderEvent.Wake.INSTANCE)).containsExactly(new SenderEffect.WakeAt(expiresMs));
-        assertThat(sent(on(new SenderEvent.LeaderIs(2, 2)))).hasSize(1);
+        assertThat(on(PartitionSenderEvent.Wake.INSTANCE)).containsExactly(new PartitionSenderEffect.WakeAt(expiresMs));
+        assertThat(sent(on(new PartitionSenderEvent.LeaderIs(2, 2)))).hasSize(1);
     }
 
     @Test
@@ -243,8 +245,8 @@ class PartitionSenderTest {
     @Test
     void withoutLeaderOrIdentityNothingIsSent() {
         assertThat(sent(add("a"))).isEmpty();
-        assertThat(on(new SenderEvent.LeaderIs(1, 0))).contains(new SenderEffect.AskIdentity());
-        assertThat(sent(on(new SenderEvent.IdentityGranted(FIRST)))).hasSize(1);
+        assertThat(on(new PartitionSenderEvent.LeaderIs(1, 0))).contains(new PartitionSenderEffect.RequestIdentity());
+        assertThat(sent(on(new PartitionSenderEvent.IdentityGranted(FIRST)))).hasSize(1);
     }
 
     @Test
@@ -254,7 +256,7 @@ class PartitionSenderTest {
         assertThat(sent(refuse(inFlight.get(0), ErrorCode.NOT_ENOUGH_REPLICAS))).isEmpty();
         nowMs += 1_000 / 2;
 
-        List<ProducerBatch> again = sent(on(SenderEvent.Wake.INSTANCE));
+        List<ProducerBatch> again = sent(on(PartitionSenderEvent.Wake.INSTANCE));
 
         assertThat(again).containsExactlyElementsOf(inFlight);
         assertThat(again).extracting(PartitionSenderTest::sequence).containsExactly(0, 1, 2);
@@ -267,9 +269,9 @@ class PartitionSenderTest {
         long oldCopy = inFlight.get(1).correlationId();
         refuse(inFlight.get(0), ErrorCode.NOT_ENOUGH_REPLICAS);
         nowMs += 50;
-        on(SenderEvent.Wake.INSTANCE);
+        on(PartitionSenderEvent.Wake.INSTANCE);
 
-        List<SenderEffect> effects = on(new SenderEvent.Refused(
+        List<PartitionSenderEffect> effects = on(new PartitionSenderEvent.Refused(
                 inFlight.get(1), oldCopy, new Failure(ErrorCode.OUT_OF_ORDER_SEQUENCE, "a gap")));
 
         assertThat(effects).isEmpty();
@@ -281,14 +283,16 @@ class PartitionSenderTest {
         start();
         List<ProducerBatch> inFlight = fill(3);
 
-        List<SenderEffect> effects = on(new SenderEvent.LeaderIs(2, 1));
+        List<PartitionSenderEffect> effects = on(new PartitionSenderEvent.LeaderIs(2, 1));
 
         assertThat(effects)
                 .startsWith(
-                        new SenderEffect.Send(inFlight.get(0), 2, 1),
-                        new SenderEffect.Send(inFlight.get(1), 2, 1),
-                        new SenderEffect.Send(inFlight.get(2), 2, 1));
-        assertThat(on(new SenderEvent.LeaderIs(1, 0))).as("an older epoch").isEmpty();
+                        new PartitionSenderEffect.Send(inFlight.get(0), 2, 1),
+                        new PartitionSenderEffect.Send(inFlight.get(1), 2, 1),
+                        new PartitionSenderEffect.Send(inFlight.get(2), 2, 1));
+        assertThat(on(new PartitionSenderEvent.LeaderIs(1, 0)))
+                .as("an older epoch")
+                .isEmpty();
     }
 
     @Test
@@ -296,11 +300,11 @@ class PartitionSenderTest {
         start();
         List<ProducerBatch> inFlight = fill(3);
 
-        List<SenderEffect> effects = refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE);
+        List<PartitionSenderEffect> effects = refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE);
 
         assertThat(outcomes).containsExactly("record-0 RECORD_TOO_LARGE");
-        assertThat(effects).contains(new SenderEffect.AskIdentity());
-        List<ProducerBatch> again = sent(on(new SenderEvent.IdentityGranted(SECOND)));
+        assertThat(effects).contains(new PartitionSenderEffect.RequestIdentity());
+        List<ProducerBatch> again = sent(on(new PartitionSenderEvent.IdentityGranted(SECOND)));
         assertThat(again).containsExactly(inFlight.get(1), inFlight.get(2));
         assertThat(again).extracting(PartitionSenderTest::sequence).containsExactly(0, 1);
         assertThat(again).allMatch(batch -> batch.identity.equals(SECOND));
@@ -313,7 +317,7 @@ class PartitionSenderTest {
         append("record-1");
         append("record-2");
         source.close();
-        ProducerBatch whole = sent(on(SenderEvent.Wake.INSTANCE)).get(0);
+        ProducerBatch whole = sent(on(PartitionSenderEvent.Wake.INSTANCE)).get(0);
         ProducerBatch behind = fill(1).get(0);
 
         List<ProducerBatch> halves = sent(refuse(whole, ErrorCode.RECORD_TOO_LARGE));
@@ -324,7 +328,7 @@ class PartitionSenderTest {
         assertThat(halves).allMatch(batch -> batch.identity.equals(FIRST));
         refuse(halves.get(0), ErrorCode.RECORD_TOO_LARGE);
         assertThat(outcomes).as("a record by itself").containsExactly("record-0 RECORD_TOO_LARGE");
-        List<ProducerBatch> again = sent(on(new SenderEvent.IdentityGranted(SECOND)));
+        List<ProducerBatch> again = sent(on(new PartitionSenderEvent.IdentityGranted(SECOND)));
         assertThat(again).containsExactly(halves.get(1), behind);
         assertThat(again).extracting(PartitionSenderTest::sequence).containsExactly(0, 2);
         acknowledge(halves.get(1), 7);
@@ -338,12 +342,13 @@ class PartitionSenderTest {
         append("bad-1");
         append("bad-2");
         source.close();
-        ProducerBatch whole = sent(on(SenderEvent.Wake.INSTANCE)).get(0);
+        ProducerBatch whole = sent(on(PartitionSenderEvent.Wake.INSTANCE)).get(0);
         Failure invalid = new Failure(ErrorCode.INVALID_REQUEST, "no schema");
 
-        List<ProducerBatch> halves = sent(on(new SenderEvent.Refused(whole, whole.correlationId(), invalid, 2)));
+        List<ProducerBatch> halves =
+                sent(on(new PartitionSenderEvent.Refused(whole, whole.correlationId(), invalid, 2)));
         acknowledge(halves.get(0), 7);
-        on(new SenderEvent.Refused(halves.get(1), halves.get(1).correlationId(), invalid, 2));
+        on(new PartitionSenderEvent.Refused(halves.get(1), halves.get(1).correlationId(), invalid, 2));
 
         assertThat(outcomes).containsExactly("sound at 7", "bad-1 INVALID_REQUEST", "bad-2 INVALID_REQUEST");
     }
@@ -355,9 +360,9 @@ class PartitionSenderTest {
 
         assertThat(refuse(inFlight.get(1), ErrorCode.RECORD_TOO_LARGE))
                 .as("the first one may be written and wait for replicas")
-                .noneMatch(SenderEffect.AskIdentity.class::isInstance);
+                .noneMatch(PartitionSenderEffect.RequestIdentity.class::isInstance);
         nowMs += 100;
-        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).isEqualTo(inFlight);
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).isEqualTo(inFlight);
         assertThat(inFlight).extracting(PartitionSenderTest::sequence).containsExactly(0, 1, 2);
         assertThat(outcomes).isEmpty();
         acknowledge(inFlight.get(0), 5);
@@ -382,9 +387,9 @@ class PartitionSenderTest {
     void whatMayHaveBeenWrittenIsNeverSentUnderAnotherIdentity() {
         start();
         List<ProducerBatch> inFlight = fill(3);
-        on(new SenderEvent.StreamBroken(1, new Failure(ErrorCode.UNAVAILABLE, "broken")));
+        on(new PartitionSenderEvent.StreamBroken(1, new Failure(ErrorCode.UNAVAILABLE, "broken")));
         nowMs += 100;
-        on(SenderEvent.Wake.INSTANCE);
+        on(PartitionSenderEvent.Wake.INSTANCE);
 
         refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE);
 
@@ -397,11 +402,11 @@ class PartitionSenderTest {
         start();
         ProducerBatch first = fill(1).get(0);
 
-        List<SenderEffect> effects = refuse(first, ErrorCode.UNKNOWN_PRODUCER);
+        List<PartitionSenderEffect> effects = refuse(first, ErrorCode.UNKNOWN_PRODUCER);
 
         assertThat(outcomes).isEmpty();
-        assertThat(effects).contains(new SenderEffect.AskIdentity());
-        assertThat(sent(on(new SenderEvent.IdentityGranted(SECOND)))).containsExactly(first);
+        assertThat(effects).contains(new PartitionSenderEffect.RequestIdentity());
+        assertThat(sent(on(new PartitionSenderEvent.IdentityGranted(SECOND)))).containsExactly(first);
     }
 
     @Test
@@ -419,7 +424,7 @@ class PartitionSenderTest {
         refuse(batch, ErrorCode.NOT_ENOUGH_REPLICAS);
         nowMs += DELIVERY_MS;
 
-        on(SenderEvent.Wake.INSTANCE);
+        on(PartitionSenderEvent.Wake.INSTANCE);
 
         assertThat(outcomes).containsExactly("record-0 NOT_ENOUGH_REPLICAS");
     }
@@ -428,7 +433,7 @@ class PartitionSenderTest {
     void withoutLeaderRecordsFailAfterTheDeliveryTimeoutToo() {
         add("a");
         nowMs += DELIVERY_MS;
-        on(SenderEvent.Wake.INSTANCE);
+        on(PartitionSenderEvent.Wake.INSTANCE);
 
         assertThat(outcomes).containsExactly("a REQUEST_TIMED_OUT");
     }
@@ -439,16 +444,16 @@ class PartitionSenderTest {
         fill(1);
         nowMs += 400;
 
-        assertThat(on(SenderEvent.Wake.INSTANCE)).contains(new SenderEffect.SuspectBroker(1));
+        assertThat(on(PartitionSenderEvent.Wake.INSTANCE)).contains(new PartitionSenderEffect.SuspectBroker(1));
     }
 
     @Test
     void withAcksNoneABatchIsDoneOnceSent() {
         PartitionSender unanswered =
-                new PartitionSender(PARTITION, new SenderConfig(5, 5, DELIVERY_MS, 400, false, false), source);
+                new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, false, false), source);
         append("a");
-        List<SenderEffect> effects = new ArrayList<>();
-        unanswered.on(new SenderEvent.LeaderIs(1, 0), nowMs, effects);
+        List<PartitionSenderEffect> effects = new ArrayList<>();
+        unanswered.on(new PartitionSenderEvent.LeaderIs(1, 0), nowMs, effects);
         settle(effects);
 
         assertThat(sent(effects)).hasSize(1);
@@ -458,13 +463,13 @@ class PartitionSenderTest {
     @Test
     void withoutIdempotenceOneBatchIsInFlight() {
         PartitionSender plain =
-                new PartitionSender(PARTITION, new SenderConfig(5, 5, DELIVERY_MS, 400, false, true), source);
+                new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, false, true), source);
         append("a");
         source.close();
         append("b");
         source.close();
-        List<SenderEffect> effects = new ArrayList<>();
-        plain.on(new SenderEvent.LeaderIs(1, 0), nowMs, effects);
+        List<PartitionSenderEffect> effects = new ArrayList<>();
+        plain.on(new PartitionSenderEvent.LeaderIs(1, 0), nowMs, effects);
 
         assertThat(sent(effects)).hasSize(1);
     }
@@ -473,18 +478,19 @@ class PartitionSenderTest {
     void aTopicThatIsGoneFailsAllThatWaits() {
         start();
         fill(2);
-        on(new SenderEvent.TopicGone(new Failure(ErrorCode.UNKNOWN_TOPIC, "deleted")));
+        on(new PartitionSenderEvent.TopicGone(new Failure(ErrorCode.UNKNOWN_TOPIC, "deleted")));
 
         assertThat(outcomes).containsExactly("record-0 UNKNOWN_TOPIC", "record-1 UNKNOWN_TOPIC");
     }
 
     private void start() {
-        on(new SenderEvent.LeaderIs(1, 0));
-        on(new SenderEvent.IdentityGranted(FIRST));
+        on(new PartitionSenderEvent.LeaderIs(1, 0));
+        on(new PartitionSenderEvent.IdentityGranted(FIRST));
     }
 
     private void startWithLingerMin(long lingerMinMs) {
-        SenderConfig config = new SenderConfig(5, 5, DELIVERY_MS, 400, true, true, SenderConfig.NO_NAME, lingerMinMs);
+        PartitionSenderConfig config = new PartitionSenderConfig(
+                5, 5, DELIVERY_MS, 400, true, true, PartitionSenderConfig.NO_NAME, lingerMinMs);
         sender = new PartitionSender(PARTITION, config, source);
         start();
     }
@@ -495,7 +501,7 @@ class PartitionSenderTest {
             append("record-" + i);
             source.close();
         }
-        List<ProducerBatch> batches = sent(on(SenderEvent.Wake.INSTANCE));
+        List<ProducerBatch> batches = sent(on(PartitionSenderEvent.Wake.INSTANCE));
         assertThat(batches).hasSize(count);
         return batches;
     }
@@ -508,40 +514,40 @@ class PartitionSenderTest {
         }
     }
 
-    private List<SenderEffect> add(String value) {
+    private List<PartitionSenderEffect> add(String value) {
         append(value);
-        return on(SenderEvent.Wake.INSTANCE);
+        return on(PartitionSenderEvent.Wake.INSTANCE);
     }
 
-    private List<SenderEffect> acknowledge(ProducerBatch batch, long offset) {
-        return on(new SenderEvent.Acknowledged(batch, new BatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
+    private List<PartitionSenderEffect> acknowledge(ProducerBatch batch, long offset) {
+        return on(new PartitionSenderEvent.Acknowledged(batch, new BatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
     }
 
-    private List<SenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
-        return on(new SenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "refused")));
+    private List<PartitionSenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
+        return on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), new Failure(code, "refused")));
     }
 
-    private List<SenderEffect> on(SenderEvent event) {
-        List<SenderEffect> effects = new ArrayList<>();
+    private List<PartitionSenderEffect> on(PartitionSenderEvent event) {
+        List<PartitionSenderEffect> effects = new ArrayList<>();
         sender.on(event, nowMs, effects);
         settle(effects);
         return effects;
     }
 
-    private static void settle(List<SenderEffect> effects) {
-        for (SenderEffect effect : effects) {
-            if (effect instanceof SenderEffect.Acknowledge done) {
+    private static void settle(List<PartitionSenderEffect> effects) {
+        for (PartitionSenderEffect effect : effects) {
+            if (effect instanceof PartitionSenderEffect.Acknowledge done) {
                 done.batch().acknowledge(done.ack());
-            } else if (effect instanceof SenderEffect.Fail failed) {
+            } else if (effect instanceof PartitionSenderEffect.Fail failed) {
                 failed.batch().fail(failed.failure());
             }
         }
     }
 
-    private static List<ProducerBatch> sent(List<SenderEffect> effects) {
+    private static List<ProducerBatch> sent(List<PartitionSenderEffect> effects) {
         return effects.stream()
-                .filter(SenderEffect.Send.class::isInstance)
-                .map(effect -> ((SenderEffect.Send) effect).batch())
+                .filter(PartitionSenderEffect.Send.class::isInstance)
+                .map(effect -> ((PartitionSenderEffect.Send) effect).batch())
                 .toList();
     }
 
@@ -549,7 +555,7 @@ class PartitionSenderTest {
         return BatchHeader.read(ByteBuffer.wrap(batch.bytes()), 0).baseSequence();
     }
 
-    private final class Recorded implements RecordOutcome {
+    private final class Recorded implements ProducedRecordCallback {
         private final String value;
 
         private Recorded(String value) {

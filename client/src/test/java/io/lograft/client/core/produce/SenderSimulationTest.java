@@ -50,7 +50,7 @@ class SenderSimulationTest {
     private record Told(int number, long offset) {}
 
     /** An event on its way back. */
-    private record Reply(SenderEvent event) {}
+    private record Reply(PartitionSenderEvent event) {}
 
     private static final class World {
         private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -77,14 +77,14 @@ class SenderSimulationTest {
             this.seed = seed;
             this.random = new Random(seed);
             this.deliveryMs = random.nextInt(4) == 0 ? 300 : 1_000_000;
-            SenderConfig config = new SenderConfig(
+            PartitionSenderConfig config = new PartitionSenderConfig(
                     1 + random.nextInt(5),
                     random.nextInt(10),
                     deliveryMs,
                     500,
                     true,
                     true,
-                    SenderConfig.NO_NAME,
+                    PartitionSenderConfig.NO_NAME,
                     random.nextInt(3) * 7L);
             this.sender = new PartitionSender(PARTITION, config, source);
             for (int broker = 1; broker <= 3; broker++) {
@@ -95,7 +95,7 @@ class SenderSimulationTest {
 
         /** Answers how many records were acknowledged. */
         private int run() {
-            on(new SenderEvent.LeaderIs(leader, epoch));
+            on(new PartitionSenderEvent.LeaderIs(leader, epoch));
             while (added < RECORDS) {
                 step();
             }
@@ -130,7 +130,7 @@ class SenderSimulationTest {
             if (source.append(0, null, value, List.of(), new Outcome(number)) != PartitionAccumulator.Appended.ADDED) {
                 source.opened(nowMs);
             }
-            on(SenderEvent.Wake.INSTANCE);
+            on(PartitionSenderEvent.Wake.INSTANCE);
         }
 
         /** The broker takes the next message of its stream. */
@@ -152,7 +152,7 @@ class SenderSimulationTest {
                 if (outcome.code() == ErrorCode.NONE) {
                     BatchAck ack =
                             new BatchAck(PARTITION, outcome.baseOffset(), epoch, -1, 1, 1, outcome.isDuplicate());
-                    toClient.get(broker).add(new Reply(new SenderEvent.Acknowledged(message.batch(), ack)));
+                    toClient.get(broker).add(new Reply(new PartitionSenderEvent.Acknowledged(message.batch(), ack)));
                 } else {
                     refuse(broker, message, outcome.code());
                 }
@@ -172,17 +172,18 @@ class SenderSimulationTest {
         private void refuse(int broker, Message message, ErrorCode code) {
             Failure failure = new Failure(code, "drawn");
             toClient.get(broker)
-                    .add(new Reply(new SenderEvent.Refused(message.batch(), message.correlationId(), failure)));
+                    .add(new Reply(
+                            new PartitionSenderEvent.Refused(message.batch(), message.correlationId(), failure)));
         }
 
         private void answer(int broker) {
             Reply reply = toClient.get(broker).poll();
             if (reply != null) {
                 on(reply.event());
-                if (reply.event() instanceof SenderEvent.Refused refused
+                if (reply.event() instanceof PartitionSenderEvent.Refused refused
                         && refused.failure().code() == ErrorCode.NOT_LEADER
                         && random.nextBoolean()) {
-                    on(new SenderEvent.LeaderIs(leader, epoch));
+                    on(new PartitionSenderEvent.LeaderIs(leader, epoch));
                 }
             }
         }
@@ -190,11 +191,11 @@ class SenderSimulationTest {
         private void passTime() {
             nowMs += 1 + random.nextInt(30);
             if (isHealed) {
-                on(new SenderEvent.LeaderIs(leader, epoch));
+                on(new PartitionSenderEvent.LeaderIs(leader, epoch));
             }
             if (nowMs >= wakeMs) {
                 wakeMs = Long.MAX_VALUE;
-                on(SenderEvent.Wake.INSTANCE);
+                on(PartitionSenderEvent.Wake.INSTANCE);
             }
         }
 
@@ -202,7 +203,7 @@ class SenderSimulationTest {
         private void breakStream(int broker) {
             toBroker.get(broker).clear();
             toClient.get(broker).clear();
-            on(new SenderEvent.StreamBroken(broker, new Failure(ErrorCode.UNAVAILABLE, "broken")));
+            on(new PartitionSenderEvent.StreamBroken(broker, new Failure(ErrorCode.UNAVAILABLE, "broken")));
         }
 
         private void moveLeader() {
@@ -210,35 +211,35 @@ class SenderSimulationTest {
                 leader = 1 + random.nextInt(3);
                 epoch++;
                 if (random.nextBoolean()) {
-                    on(new SenderEvent.LeaderIs(leader, epoch));
+                    on(new PartitionSenderEvent.LeaderIs(leader, epoch));
                 }
             }
         }
 
-        private void on(SenderEvent event) {
-            List<SenderEffect> effects = new ArrayList<>();
+        private void on(PartitionSenderEvent event) {
+            List<PartitionSenderEffect> effects = new ArrayList<>();
             sender.on(event, nowMs, effects);
             boolean isIdentityAsked = false;
-            for (SenderEffect effect : effects) {
-                if (effect instanceof SenderEffect.Send send) {
+            for (PartitionSenderEffect effect : effects) {
+                if (effect instanceof PartitionSenderEffect.Send send) {
                     toBroker.get(send.broker())
                             .add(new Message(
                                     send.batch(),
                                     send.batch().correlationId(),
                                     send.leaderEpoch(),
                                     ByteBuffer.wrap(send.batch().bytes().clone())));
-                } else if (effect instanceof SenderEffect.Acknowledge done) {
+                } else if (effect instanceof PartitionSenderEffect.Acknowledge done) {
                     done.batch().acknowledge(done.ack());
-                } else if (effect instanceof SenderEffect.Fail fail) {
+                } else if (effect instanceof PartitionSenderEffect.Fail fail) {
                     fail.batch().fail(fail.failure());
-                } else if (effect instanceof SenderEffect.WakeAt wakeAt) {
+                } else if (effect instanceof PartitionSenderEffect.WakeAt wakeAt) {
                     wakeMs = Math.min(wakeMs, wakeAt.timeMs());
-                } else if (effect instanceof SenderEffect.AskIdentity) {
+                } else if (effect instanceof PartitionSenderEffect.RequestIdentity) {
                     isIdentityAsked = true;
                 }
             }
             if (isIdentityAsked) {
-                on(new SenderEvent.IdentityGranted(new ProducerIdentity(nextIdentity++, (short) 0)));
+                on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(nextIdentity++, (short) 0)));
             }
         }
 
@@ -257,7 +258,7 @@ class SenderSimulationTest {
             return Integer.parseInt(new String(record.value(), StandardCharsets.UTF_8));
         }
 
-        private final class Outcome implements RecordOutcome {
+        private final class Outcome implements ProducedRecordCallback {
             private final int number;
 
             private Outcome(int number) {

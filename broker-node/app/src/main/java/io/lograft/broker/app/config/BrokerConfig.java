@@ -30,12 +30,12 @@ public record BrokerConfig(
         MetadataConfig metadata,
         TopicDefaults topics,
         StorageConfig storage,
-        RemoteConfig remote,
+        RemoteStorageConfig remote,
         LivenessConfig liveness,
         GroupConfig groups,
         TransactionConfig transactions,
         MirrorConfig mirrors,
-        RegistryConfig registry,
+        SchemaRegistryConfig registry,
         Optional<HostPort> rest,
         SimpleApiLimits simpleApi,
         OperationsConfig operations,
@@ -43,7 +43,7 @@ public record BrokerConfig(
 
     /** Returns true if the configuration lists this broker as a voter. */
     public boolean isVoter() {
-        return quorum().isNamed();
+        return quorum().isConfiguredVoter();
     }
 
     /** The configuration of this broker's quorum node; any broker may become a voter later. */

@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.app.schema.RegistryAddress;
+import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.broker.service.policy.TopicPolicy;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.NetworkSettingTable;
@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  */
 final class ConfigKeys {
     static final Setting<BrokerId> BROKER_ID = NetworkSettingTable.BROKER_ID.readAs(BrokerId::new);
-    static final Setting<Listeners> LISTENERS =
-            NetworkSettingTable.LISTENERS.readAs(text -> Listeners.parse(split(text)));
+    static final Setting<ListenerAddresses> LISTENERS =
+            NetworkSettingTable.LISTENERS.readAs(text -> ListenerAddresses.parse(split(text)));
     static final Setting<List<HostPort>> ADVERTISED_LISTENERS =
             NetworkSettingTable.ADVERTISED_LISTENERS.readAs(ConfigKeys::advertised);
     static final Setting<HostPort> ADVERTISED_ADDRESS =
@@ -41,10 +41,10 @@ final class ConfigKeys {
     static final Setting<List<Path>> LOG_DIRS = StorageSettingTable.LOG_DIRS.readAs(ConfigKeys::paths);
     static final Setting<List<VoterAddress>> METADATA_VOTERS =
             QuorumSettingTable.METADATA_VOTERS.readAs(ConfigKeys::voters);
-    static final Setting<List<VoterAddress>> BOOTSTRAP_SERVERS =
-            QuorumSettingTable.BOOTSTRAP_SERVERS.readAs(text -> KafkaAddresses.places(split(text)));
+    static final Setting<List<VoterAddress>> BOOTSTRAP_SERVERS = QuorumSettingTable.BOOTSTRAP_SERVERS.readAs(
+            text -> KafkaListenerTranslator.candidateAddresses(split(text)));
     static final Setting<Path> METADATA_DIR = QuorumSettingTable.METADATA_DIR.readAs(ConfigKeys::path);
-    static final Setting<List<RegistryAddress>> SCHEMA_REGISTRY_URL =
+    static final Setting<List<SchemaRegistryUrl>> SCHEMA_REGISTRY_URL =
             OperationsSettingTable.SCHEMA_REGISTRY_URL.readAs(ConfigKeys::registries);
     static final Setting<Path> SCHEMA_REGISTRY_SECURITY_DIR =
             OperationsSettingTable.SCHEMA_REGISTRY_SECURITY_DIR.readAs(ConfigKeys::path);
@@ -63,28 +63,28 @@ final class ConfigKeys {
             METADATA_DIR,
             SCHEMA_REGISTRY_URL,
             SCHEMA_REGISTRY_SECURITY_DIR,
-            SecurityKeys.DIRECTORY,
-            SecurityKeys.MODE,
-            SecurityKeys.SUPER_USERS,
-            SecurityKeys.PRINCIPAL_RULES,
-            SecurityKeys.AUDIT_FILE,
-            SecurityKeys.TLS_VERSIONS,
-            SecurityKeys.TLS_SUITES,
-            SecurityKeys.TOKEN_KEYS,
-            SecurityKeys.TOKEN_AUDIENCES,
-            SaslKeys.TLS_MECHANISMS,
-            SaslKeys.LISTENERS,
-            SaslKeys.MECHANISMS,
-            SaslKeys.KEYTAB,
-            SaslKeys.RULES);
+            SecurityConfigParser.DIRECTORY,
+            SecurityConfigParser.MODE,
+            SecurityConfigParser.SUPER_USERS,
+            SecurityConfigParser.PRINCIPAL_RULES,
+            SecurityConfigParser.AUDIT_FILE,
+            SecurityConfigParser.TLS_VERSIONS,
+            SecurityConfigParser.TLS_SUITES,
+            SecurityConfigParser.TOKEN_KEYS,
+            SecurityConfigParser.TOKEN_AUDIENCES,
+            SaslConfigParser.TLS_MECHANISMS,
+            SaslConfigParser.LISTENERS,
+            SaslConfigParser.MECHANISMS,
+            SaslConfigParser.KEYTAB,
+            SaslConfigParser.RULES);
 
     private static final int VOTERS_MAX = 7;
 
     private ConfigKeys() {}
 
     /** Users can read a broker's settings, so a URL must not have a password. */
-    private static List<RegistryAddress> registries(String urls) {
-        List<RegistryAddress> addresses = RegistryAddress.parseAll(urls);
+    private static List<SchemaRegistryUrl> registries(String urls) {
+        List<SchemaRegistryUrl> addresses = SchemaRegistryUrl.parseAll(urls);
         if (addresses.stream().anyMatch(address -> address.userInfo().isPresent())) {
             throw new IllegalArgumentException("put the user and the password into schema.registry.security.dir");
         }

@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.group.Timeouts;
-import io.lograft.broker.text.WrittenValue;
+import io.lograft.broker.group.GroupMemberTimeouts;
+import io.lograft.broker.text.LenientPropertyValueParser;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 
 /**
  * Collects the settings for a {@link BrokerConfig}: a properties file, then the environment ({@code LOGRAFT_} and the
- * key in capitals with {@code _} for {@code .}), then {@code --set KEY=VALUE}; the last wins. The {@link KafkaVariables} fill in
- * what these leave open.
+ * key in capitals with {@code _} for {@code .}), then {@code --set KEY=VALUE}; the last wins. The
+ * {@link KafkaEnvironmentVariables} fill in what these leave open.
  *
  * <p>Bad settings lead to a {@link ConfigException} that names all faults at once, each with its key and the allowed
  * values.
@@ -57,15 +57,15 @@ public final class ConfigLoader {
     private static final Set<Setting<?>> PATHS = Set.of(
             ConfigKeys.LOG_DIRS,
             ConfigKeys.METADATA_DIR,
-            SecurityKeys.DIRECTORY,
-            SecurityKeys.AUDIT_FILE,
-            SaslKeys.KEYTAB);
+            SecurityConfigParser.DIRECTORY,
+            SecurityConfigParser.AUDIT_FILE,
+            SaslConfigParser.KEYTAB);
 
     private final Map<String, String> environment;
     private final Map<String, SettingValue> settings = new HashMap<>();
     private final List<ConfigException.Fault> faults = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final Set<String> passedOver = new TreeSet<>();
+    private final Set<String> ignored = new TreeSet<>();
     /** Settings of Kafka that cannot be used. */
     private int unusableKafkaCount;
 
@@ -89,7 +89,7 @@ public final class ConfigLoader {
      * @param environment the process environment
      * @param sets {@code KEY=VALUE} of each {@code --set}, in order
      */
-    public static ConfigReading read(Optional<Path> file, Map<String, String> environment, List<String> sets)
+    public static LoadedBrokerConfig read(Optional<Path> file, Map<String, String> environment, List<String> sets)
             throws ConfigException {
         ConfigLoader loader = new ConfigLoader(environment);
         if (file.isPresent()) {
@@ -102,7 +102,8 @@ public final class ConfigLoader {
     }
 
     /** Reads and checks the configuration from a Kafka {@code server.properties} and the environment. */
-    public static ConfigReading read(KafkaServerFile file, Map<String, String> environment) throws ConfigException {
+    public static LoadedBrokerConfig read(KafkaServerProperties file, Map<String, String> environment)
+            throws ConfigException {
         ConfigLoader loader = new ConfigLoader(environment);
         file.settings().forEach((name, text) -> loader.put(name, name, text, file.origin()));
         loader.readEnvironment();
@@ -112,7 +113,7 @@ public final class ConfigLoader {
             }
         });
         loader.notes.addAll(file.notes());
-        loader.refuseUnlessWaived(file.unkept(), file.origin());
+        loader.refuseUnlessWaived(file.unsupported(), file.origin());
         // Kafka's own script does not read them, and neither may the process in the background.
         String variables = OperationsSettingTable.READS_KAFKA_VARIABLES.key();
         loader.put(variables, variables, "false", file.origin());
@@ -150,19 +151,20 @@ public final class ConfigLoader {
 
     private void readKafkaVariables(boolean hasFile) throws ConfigException {
         Map<String, String> own = new HashMap<>();
-        settings.forEach((key, setting) -> own.put(key, WrittenValue.plain(setting.text())));
-        KafkaVariables variables = KafkaVariables.read(environment, own, hasFile, OwnMachine.real());
-        variables.settings().forEach((key, text) -> put(key, key, text, KafkaVariables.ORIGIN));
+        settings.forEach((key, setting) -> own.put(key, LenientPropertyValueParser.plain(setting.text())));
+        KafkaEnvironmentVariables variables =
+                KafkaEnvironmentVariables.read(environment, own, hasFile, LocalMachine.real());
+        variables.settings().forEach((key, text) -> put(key, key, text, KafkaEnvironmentVariables.ORIGIN));
         notes.addAll(variables.notes());
         isPlaintextMeant = variables.namesListeners();
-        refuseUnlessWaived(variables.unkept(), KafkaVariables.ORIGIN);
+        refuseUnlessWaived(variables.unsupported(), KafkaEnvironmentVariables.ORIGIN);
     }
 
     /**
      * Records an error for each unsupported Kafka setting that no Lograft setting waives. Call it after all sources are
      * read.
      */
-    private void refuseUnlessWaived(List<UnkeptLine> lines, String origin) {
+    private void refuseUnlessWaived(List<UnsupportedKafkaSetting> lines, String origin) {
         lines.stream()
                 .filter(line -> line.waivedBy().filter(settings::containsKey).isEmpty())
                 .forEach(line -> faults.add(line.fault(origin)));
@@ -201,9 +203,9 @@ public final class ConfigLoader {
             }
             return;
         }
-        Optional<KafkaSettings.Row> kafka = KafkaSettings.find(name, text);
-        if (kafka.isPresent() && (kafka.get().isPassedOver() || text.isBlank())) {
-            passedOver.add(written);
+        Optional<KafkaSettingMappings.Row> kafka = KafkaSettingMappings.find(name, text);
+        if (kafka.isPresent() && (kafka.get().isIgnored() || text.isBlank())) {
+            ignored.add(written);
         } else if (kafka.isPresent()) {
             // The value may be a password, so no message has it.
             unusableKafkaCount++;
@@ -211,7 +213,7 @@ public final class ConfigLoader {
             faults.add(new ConfigException.Fault(
                     written, written + " from " + origin + " is a setting of Kafka; " + advice, advice));
         } else {
-            String advice = KeyNames.nearest(name, KEYS.keySet())
+            String advice = ConfigKeySuggester.nearest(name, KEYS.keySet())
                     .map(near -> "did you mean " + near + "?")
                     .orElse("config/broker.properties lists all keys");
             faults.add(new ConfigException.Fault(
@@ -223,7 +225,7 @@ public final class ConfigLoader {
      * Adds notes if a group's session timeout was clamped, or if it limits the heartbeat interval. A group with a
      * longer session still gets the configured interval.
      */
-    private void keepGroupTimes(int consumerSessionMs, Map<String, String> changes) throws ConfigException {
+    private void reconcileGroupTimeouts(int consumerSessionMs, Map<String, String> changes) throws ConfigException {
         ConfigValues values = new ConfigValues(settings);
         String key = GroupSettingTable.CONSUMER_SESSION.key();
         if (values.optional(GroupSettingTable.CONSUMER_SESSION)
@@ -241,7 +243,7 @@ public final class ConfigLoader {
 
     private void noteSlowHeartbeat(ConfigValues values, Setting<Integer> heartbeat, int sessionMs)
             throws ConfigException {
-        int mostMs = sessionMs / Timeouts.HEARTBEATS_PER_SESSION;
+        int mostMs = sessionMs / GroupMemberTimeouts.HEARTBEATS_PER_SESSION;
         values.optional(heartbeat)
                 .filter(ms -> ms > mostMs)
                 .ifPresent(
@@ -249,7 +251,7 @@ public final class ConfigLoader {
                                 + " members send a heartbeat every " + mostMs + " ms"));
     }
 
-    private ConfigReading finish() throws ConfigException {
+    private LoadedBrokerConfig finish() throws ConfigException {
         SortedMap<String, String> changes = new TreeMap<>();
         for (Setting<?> key : KEYS.values()) {
             SettingValue setting = settings.get(key.key());
@@ -257,7 +259,7 @@ public final class ConfigLoader {
                 continue;
             }
             try {
-                String text = meantText(key, setting);
+                String text = normalizedText(key, setting);
                 Object value = ConfigValues.read(key, new SettingValue(text, setting.origin()));
                 if (key.isAdjusted(text)) {
                     notes.add(key.key() + "=" + text + " from " + setting.origin() + " is changed to " + key.plain(text)
@@ -279,45 +281,45 @@ public final class ConfigLoader {
                             ? "bin/kafka-server-start.sh accepts the file of a Kafka broker unchanged"
                             : "");
         }
-        if (!passedOver.isEmpty()) {
-            notes.add("ignored, because Lograft does not need these Kafka settings: " + String.join(", ", passedOver));
+        if (!ignored.isEmpty()) {
+            notes.add("ignored, because Lograft does not need these Kafka settings: " + String.join(", ", ignored));
         }
-        KafkaVariables.noteOnOthers(environment).ifPresent(notes::add);
-        BrokerConfig config = new ConfigAssembly(new ConfigValues(settings), isPlaintextMeant).build();
+        KafkaEnvironmentVariables.noteOnOthers(environment).ifPresent(notes::add);
+        BrokerConfig config = new BrokerConfigBuilder(new ConfigValues(settings), isPlaintextMeant).build();
         if (config.metadata().voters().size() % 2 == 0) {
             notes.add("an even number of voters survives no more failures than one voter fewer");
         }
         if (changes.containsKey(NetworkSettingTable.GATHER_MAX.key())) {
             notes.add(NetworkSettingTable.GATHER_MAX.key() + " has no effect");
         }
-        keepGroupTimes(config.groups().settings().consumerSessionMs(), changes);
-        Map<String, String> derived = DerivedDefaults.of(config);
+        reconcileGroupTimeouts(config.groups().settings().consumerSessionMs(), changes);
+        Map<String, String> derived = DerivedSettingDefaults.of(config);
         Map<String, SettingValue> all = new HashMap<>(settings);
         KEYS.forEach((name, key) -> all.putIfAbsent(
                 name,
                 new SettingValue(derived.getOrDefault(name, key.defaultText().orElse("")), "default")));
-        return new ConfigReading(config, changes, notes, all);
+        return new LoadedBrokerConfig(config, changes, notes, all);
     }
 
     /**
      * Returns a setting's text as the user presumably meant it, such as without quotes, and adds a note if that
      * differs.
      */
-    private String meantText(Setting<?> key, SettingValue setting) throws ConfigException {
+    private String normalizedText(Setting<?> key, SettingValue setting) throws ConfigException {
         String written = setting.text().strip();
         boolean isPath = PATHS.contains(key);
         String meant;
         try {
             meant = isPath
-                    ? new WrittenValue(environment, path -> Files.exists(Path.of(path))).paths(written)
-                    : WrittenValue.plain(written);
+                    ? new LenientPropertyValueParser(environment, path -> Files.exists(Path.of(path))).paths(written)
+                    : LenientPropertyValueParser.plain(written);
         } catch (IllegalArgumentException e) {
             throw ConfigValues.refusal(
                     key, new SettingValue(written, setting.origin()), " (" + e.getMessage() + ")", key.allowed());
         }
         if (!meant.equals(written)) {
             notes.add(key.key() + " from " + setting.origin() + " is read as " + meant);
-        } else if (isPath && !WrittenValue.plain(written).equals(written)) {
+        } else if (isPath && !LenientPropertyValueParser.plain(written).equals(written)) {
             notes.add(key.key() + " from " + setting.origin()
                     + " is taken literally, as there are directories of that name: " + written);
         }

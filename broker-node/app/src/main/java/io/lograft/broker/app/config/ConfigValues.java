@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.report.Secrets;
+import io.lograft.broker.report.SecretRedactor;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingValue;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class ConfigValues {
     }
 
     /** True if the key is set to another value than its default. */
-    boolean isChosen(Setting<?> key) {
+    boolean isNonDefault(Setting<?> key) {
         SettingValue setting = settings.get(key.key());
         return setting != null && !key.defaultText().equals(Optional.of(setting.text()));
     }
@@ -62,7 +62,8 @@ final class ConfigValues {
         // A value may be refused just because it holds a key, as in s3://KEY:SECRET@BUCKET.
         String withoutLogin = setting.text().replaceFirst("(?s)://.*@", "://user@");
         String shown = key.key().matches("remote\\.storage\\..*|.*\\.url")
-                ? Secrets.BY_FORM.ofSetting(key.key(), withoutLogin.replaceFirst("^[^/:]+:[^/].*@", "user@"))
+                ? SecretRedactor.PATTERNS_ONLY.ofSetting(
+                        key.key(), withoutLogin.replaceFirst("^[^/:]+:[^/].*@", "user@"))
                 : withoutLogin;
         return new ConfigException(List.of(new ConfigException.Fault(
                 key.key(),

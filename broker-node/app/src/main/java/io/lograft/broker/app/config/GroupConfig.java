@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.group.GroupSettings;
 
 /**
@@ -12,4 +12,8 @@ import io.lograft.broker.group.GroupSettings;
  * @param segmentBytes its segment size, which is small because a coordinator reads all segments when it takes over
  */
 public record GroupConfig(
-        GroupSettings settings, int partitionCount, int replicationFactor, int segmentBytes, GroupBudget budget) {}
+        GroupSettings settings,
+        int partitionCount,
+        int replicationFactor,
+        int segmentBytes,
+        GroupCoordinatorMemoryBudget budget) {}

@@ -66,7 +66,7 @@ final class ListenerProtocols {
         String advertised = kafka.getOrDefault(NetworkSettingTable.ADVERTISED_LISTENERS.key(), PLAINTEXT);
         Stream.of(kafka.getOrDefault("listeners", advertised).split(",", -1))
                 .map(listener -> listener.replaceFirst("://.*", "").strip())
-                .filter(name -> !name.isEmpty() && !KafkaAddresses.OWN_SCHEMES.contains(name))
+                .filter(name -> !name.isEmpty() && !KafkaListenerTranslator.OWN_SCHEMES.contains(name))
                 .map(name -> name.toUpperCase(Locale.ROOT))
                 .forEach(name -> all.put(name, of(name)));
         return all;

@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.controller.LeaderReturnSettings;
+import io.lograft.broker.controller.PreferredLeaderSettings;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.QuorumSettingTable;
@@ -24,7 +24,7 @@ public record MetadataConfig(
         List<VoterAddress> bootstrap,
         boolean foundsAlone,
         QuorumTimings timings,
-        LeaderReturnSettings leaderReturn) {
+        PreferredLeaderSettings leaderReturn) {
     /** The key of {@link #directory}, for messages about it. */
     public static final String DIRECTORY_KEY = QuorumSettingTable.METADATA_DIR.key();
 

@@ -23,7 +23,7 @@ public record NetworkConfig(
         HostPort http,
         HostPort advertised,
         Map<BrokerId, HostPort> external,
-        KafkaConfig kafka,
+        KafkaListenerConfig kafka,
         ConnectionConfig connections,
         Optional<Integer> threadsPerPool) {
     public NetworkConfig {
@@ -35,6 +35,14 @@ public record NetworkConfig(
 
     /** Creates a configuration without Kafka listeners. */
     public NetworkConfig(HostPort grpc, HostPort raft, HostPort http, HostPort advertised) {
-        this(grpc, raft, http, advertised, Map.of(), KafkaConfig.NONE, ConnectionConfig.DEFAULT, Optional.empty());
+        this(
+                grpc,
+                raft,
+                http,
+                advertised,
+                Map.of(),
+                KafkaListenerConfig.NONE,
+                ConnectionConfig.DEFAULT,
+                Optional.empty());
     }
 }

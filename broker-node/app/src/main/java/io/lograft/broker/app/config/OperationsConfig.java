@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.app.schema.HttpRegistry;
-import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.schema.SchemaRecordDecoder;
 import io.lograft.client.Lograft;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public record OperationsConfig(
         boolean takesRemoteChanges,
         boolean isControllerOnly,
         boolean deletesTopics,
-        Optional<HttpRegistry> schemaRegistry) {
+        Optional<SchemaRegistryHttpClient> schemaRegistry) {
     /** A decoded record takes many times its size, in the memory of a broker that has other work. */
     private static final int DECODED_BYTES_MAX = 1 << 20;
 
@@ -35,9 +35,9 @@ public record OperationsConfig(
      * Returns the factory of the console's record decoders. With an external registry, all users share one cache. The
      * built-in registry authorizes each user, so nothing is shared.
      */
-    public Function<Lograft, RecordDecoder> decoders() {
-        Optional<RecordDecoder> shared = schemaRegistry.map(registry -> registry.decoder(DECODED_BYTES_MAX));
-        return cluster ->
-                shared.orElseGet(() -> RecordDecoder.builtIn(cluster.admin().schemas(), DECODED_BYTES_MAX));
+    public Function<Lograft, SchemaRecordDecoder> decoders() {
+        Optional<SchemaRecordDecoder> shared = schemaRegistry.map(registry -> registry.decoder(DECODED_BYTES_MAX));
+        return cluster -> shared.orElseGet(
+                () -> SchemaRecordDecoder.builtIn(cluster.admin().schemas(), DECODED_BYTES_MAX));
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.access.login.PlaintextSasl;
-import io.lograft.broker.access.login.TicketNames;
+import io.lograft.broker.access.login.KerberosPrincipalMapper;
+import io.lograft.broker.access.login.PlaintextSaslConfig;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -14,4 +14,8 @@ import java.util.Set;
  * @param service the first component of the broker's Kerberos principals
  */
 public record SaslConfig(
-        Set<String> overTls, PlaintextSasl plaintext, Optional<Path> keytab, String service, TicketNames names) {}
+        Set<String> overTls,
+        PlaintextSaslConfig plaintext,
+        Optional<Path> keytab,
+        String service,
+        KerberosPrincipalMapper names) {}

@@ -1,9 +1,9 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.access.login.SubjectNames;
-import io.lograft.broker.access.login.Tokens;
-import io.lograft.broker.transport.TlsChoice;
+import io.lograft.broker.access.login.CertificateSubjectMapper;
+import io.lograft.broker.access.login.JwtAuthenticator;
+import io.lograft.broker.transport.TlsVersionsAndCiphers;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * The broker's configuration of TLS, authentication, authorization and auditing.
  *
- * @param isChosen false if the broker is open only because security is not configured
+ * @param isExplicit false if the broker is open only because security is not configured
  * @param isPlaintextMeant true if the settings come from a Kafka configuration, whose listeners say PLAINTEXT
  * @param directory holds the broker's certificates; empty for an open broker
  * @param superUsers the names of the super users
@@ -19,12 +19,12 @@ import java.util.Set;
  */
 public record SecurityConfig(
         SecurityMode mode,
-        boolean isChosen,
+        boolean isExplicit,
         boolean isPlaintextMeant,
         Optional<Path> directory,
         Set<String> superUsers,
-        SubjectNames subjectNames,
+        CertificateSubjectMapper subjectNames,
         Optional<Path> auditFile,
-        Optional<Tokens.Settings> tokens,
+        Optional<JwtAuthenticator.Settings> tokens,
         SaslConfig sasl,
-        TlsChoice tls) {}
+        TlsVersionsAndCiphers tls) {}

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param recoveryThreads how many logs of one directory are opened or closed at a time
  * @param openFilesMax how many log files may be open at a time, in all directories; empty to derive it from the
  *     process's limit
- * @param upkeep background work on logs
+ * @param maintenance background work on logs
  */
 public record StorageConfig(
         List<Path> directories,
@@ -26,7 +26,7 @@ public record StorageConfig(
         int recoveryThreads,
         Optional<Integer> openFilesMax,
         JournalConfig journal,
-        UpkeepConfig upkeep) {
+        LogMaintenanceConfig maintenance) {
     /** The key of {@link #directories}, for messages about them. */
     public static final String DIRECTORIES_KEY = StorageSettingTable.LOG_DIRS.key();
 

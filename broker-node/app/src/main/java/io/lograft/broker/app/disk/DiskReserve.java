@@ -21,9 +21,9 @@ public final class DiskReserve {
     private static final String NAME = ".reserve";
     private static final long BYTES_MAX = 16L << 20;
     /** On a small disk, the reserve is the disk's size divided by this. */
-    private static final int PART = 16;
+    private static final int DISK_SIZE_DIVISOR = 16;
     /** The reserve is recreated once this many times its size is free. */
-    private static final int PLENTY = 4;
+    private static final int FREE_SPACE_FACTOR = 4;
 
     private static final int BLOCK_BYTES = 1 << 20;
 
@@ -39,7 +39,7 @@ public final class DiskReserve {
     }
 
     public static long sizeBytes(long totalBytes) {
-        return Math.min(BYTES_MAX, totalBytes / PART);
+        return Math.min(BYTES_MAX, totalBytes / DISK_SIZE_DIVISOR);
     }
 
     /**
@@ -47,7 +47,7 @@ public final class DiskReserve {
      *
      * @return the bytes missing from the reserve, which records must not use
      */
-    public long look() throws IOException {
+    public long adjust() throws IOException {
         if (disk == null) {
             disk = Files.getFileStore(directory);
         }
@@ -64,15 +64,15 @@ public final class DiskReserve {
                     size);
             return size;
         }
-        if (!isThere && usable > size * PLENTY) {
-            take(size);
+        if (!isThere && usable > size * FREE_SPACE_FACTOR) {
+            allocate(size);
             return 0;
         }
         return isThere ? 0 : size;
     }
 
     /** Writes random bytes. A sparse file would keep no room, nor would zeros on a file system that compresses. */
-    private void take(long size) throws IOException {
+    private void allocate(long size) throws IOException {
         Path unfinished = directory.resolve(NAME + "-new");
         try (FileChannel channel = FileChannel.open(
                 unfinished,

@@ -1,11 +1,11 @@
 package io.lograft.broker.app.disk;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.host.Disk;
+import io.lograft.broker.host.ConfiguredLogDirectory;
 import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.NioFileStore;
-import io.lograft.broker.log.io.OpenFiles;
+import io.lograft.broker.log.io.OpenFileCache;
 import io.lograft.broker.log.io.TimedFileStore;
 import io.lograft.metadata.command.DirectoryId;
 import java.io.IOException;
@@ -16,17 +16,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/** The production {@code Disk}: a log directory on the local file system. */
-public record LocalDisk(Path path, OpenFiles openFiles, DiskTimer timer) implements Disk {
+/** The production {@code ConfiguredLogDirectory}: a log directory on the local file system. */
+public record LocalDisk(Path path, OpenFileCache openFiles, DiskTimer timer) implements ConfiguredLogDirectory {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    public LocalDisk(Path path, OpenFiles openFiles) {
+    public LocalDisk(Path path, OpenFileCache openFiles) {
         this(path, openFiles, new DiskTimer(Clock.SYSTEM::nowMs));
     }
 
     /** The directories share one limit of open files. */
-    public static List<Disk> of(List<Path> paths, OpenFiles openFiles) {
-        return paths.stream().<Disk>map(path -> new LocalDisk(path, openFiles)).toList();
+    public static List<ConfiguredLogDirectory> of(List<Path> paths, OpenFileCache openFiles) {
+        return paths.stream()
+                .<ConfiguredLogDirectory>map(path -> new LocalDisk(path, openFiles))
+                .toList();
     }
 
     @Override
@@ -45,7 +47,7 @@ public record LocalDisk(Path path, OpenFiles openFiles, DiskTimer timer) impleme
 
     @Override
     public String mountId() throws IOException {
-        return new MountIds(Path.of("/sys")).of(path);
+        return new MountIdReader(Path.of("/sys")).of(path);
     }
 
     @Override

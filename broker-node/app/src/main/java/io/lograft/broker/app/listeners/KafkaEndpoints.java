@@ -2,25 +2,25 @@ package io.lograft.broker.app.listeners;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
-import io.lograft.broker.app.config.KafkaConfig;
-import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.app.config.KafkaListenerConfig;
+import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
-import io.lograft.broker.app.services.NodeServices;
+import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.PartitionServices;
-import io.lograft.broker.budget.MemoryUse;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.kafka.KafkaHandlerTable;
 import io.lograft.broker.kafka.KafkaListener;
-import io.lograft.broker.kafka.KafkaService;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.KafkaRequestDispatcher;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.service.DeadLetterGuard;
-import io.lograft.broker.service.AccessChanges;
-import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.broker.service.SettingLimits;
-import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerAddress;
@@ -58,16 +58,16 @@ public final class KafkaEndpoints implements AutoCloseable {
 
     private final BrokerConfig config;
     private final BrokerSession session;
-    private final Endpoints others;
+    private final GrpcAndHttpListeners others;
     private final List<Reservation> reservations = new ArrayList<>();
     private final List<KafkaListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
-    private final ProbedAddresses probed = new ProbedAddresses();
+    private final PeerKafkaAddressCache probed = new PeerKafkaAddressCache();
     private volatile List<BrokerAddress> addresses = List.of();
     private volatile boolean isOpen;
     private boolean isStopping;
     private GrpcTransport transport;
-    private KafkaService service;
+    private KafkaRequestDispatcher service;
 
     private record Reservation(HostPort configured, ReservedPort port) {}
 
@@ -76,7 +76,7 @@ public final class KafkaEndpoints implements AutoCloseable {
      *
      * @param others the gRPC and HTTP listeners, which are opened before these
      */
-    public KafkaEndpoints(BrokerConfig config, BrokerSession session, Endpoints others) {
+    public KafkaEndpoints(BrokerConfig config, BrokerSession session, GrpcAndHttpListeners others) {
         this.config = config;
         this.session = session;
         this.others = others;
@@ -84,23 +84,23 @@ public final class KafkaEndpoints implements AutoCloseable {
 
     /** Reserves the ports; fails with a {@link PortTakenException} for one that the configuration names. */
     public synchronized void reserve(
-            NodeServices.Parts parts,
+            GrpcServiceFactory.Parts parts,
             PartitionServices partitions,
             CoordinatorServices coordinators,
-            NodeSecurity security,
+            SecurityWiring security,
             EventLoopGroup readers,
             BrokerMetrics metrics)
             throws IOException {
         transport = security.transport();
-        KafkaConfig kafka = config.network().kafka();
+        KafkaListenerConfig kafka = config.network().kafka();
         List<BrokerAddress> known = new ArrayList<>();
-        service = new KafkaService(
+        service = new KafkaRequestDispatcher(
                 handlers(parts, partitions, coordinators, readers, metrics),
-                security.kafkaConnections(MemoryUse.KAFKA_REQUESTS.bytesOfThisProcess()),
+                security.kafkaConnections(MemoryBudgetCategory.KAFKA_REQUESTS.bytesOfThisProcess()),
                 partitions.leaderWaits());
-        for (KafkaConfig.Listener listener : kafka.listeners()) {
+        for (KafkaListenerConfig.Listener listener : kafka.listeners()) {
             try {
-                ReservedPort port = ReservedPort.at(Endpoints.address(listener.address()));
+                ReservedPort port = ReservedPort.at(GrpcAndHttpListeners.address(listener.address()));
                 reservations.add(new Reservation(listener.address(), port));
                 HostPort advertised = listener.advertised();
                 known.add(new BrokerAddress(
@@ -115,14 +115,14 @@ public final class KafkaEndpoints implements AutoCloseable {
     }
 
     private KafkaHandlerTable handlers(
-            NodeServices.Parts parts,
+            GrpcServiceFactory.Parts parts,
             PartitionServices partitions,
             CoordinatorServices coordinators,
             EventLoopGroup readers,
             BrokerMetrics metrics) {
-        KafkaCluster cluster = new KafkaCluster(parts.state(), this::addressesOf);
-        long fetchBytes = MemoryUse.KAFKA_FETCHES.bytesOfThisProcess();
-        TopicChanges topics = parts.topicChanges();
+        KafkaMetadataView cluster = new KafkaMetadataView(parts.state(), this::addressesOf);
+        long fetchBytes = MemoryBudgetCategory.KAFKA_FETCHES.bytesOfThisProcess();
+        TopicAdminService topics = parts.topicChanges();
         return new KafkaHandlerTable(cluster, parts.timedTopicCommands(), partitions.limits(), fetchBytes, metrics)
                 .addWrites(partitions.intakes(), partitions.replicas(), partitions.deletions())
                 .addReads(partitions.reader(), partitions.offsets(), readers)
@@ -134,15 +134,15 @@ public final class KafkaEndpoints implements AutoCloseable {
                 .addTopics(topics, parts.settings(), config.network().kafka().createsTopics())
                 .addConfigs(
                         topics,
-                        new RuntimeChanges(parts.clientCommands(), SettingLimits.OnExcess.of(parts.settings())),
+                        new DynamicConfigService(parts.clientCommands(), SettingLimits.OnExcess.of(parts.settings())),
                         parts.settings(),
-                        new DeadLetterGuard(parts.deadLetterTopics(), coordinators.queues()))
+                        new DeadLetterTopicAuthorizer(parts.deadLetterTopics(), coordinators.queues()))
                 .addClusterAdmin(parts.partitionChanges(), parts.quorumReader(), parts.directories())
-                .addSecurity(new AccessChanges(parts.clientCommands()));
+                .addSecurity(new AccessChangeService(parts.clientCommands()));
     }
 
     private void tolerateIfDefault(HostPort listener, IOException taken) throws PortTakenException {
-        if (config.network().kafka().isAsked()) {
+        if (config.network().kafka().isExplicit()) {
             throw new PortTakenException("kafka", listener, taken);
         }
         LOG.info(
@@ -181,12 +181,12 @@ public final class KafkaEndpoints implements AutoCloseable {
         for (Reservation reserved : reservations) {
             try {
                 listeners.add(reserved.port()
-                        .handOver(address -> new KafkaListener(
+                        .openListener(address -> new KafkaListener(
                                 transport,
                                 address,
                                 listeners.size(),
                                 service,
-                                () -> transport.detour(others.ownGrpc()))));
+                                () -> transport.grpcDetector(others.localGrpcAddress()))));
             } catch (IOException taken) {
                 tolerateIfDefault(reserved.configured(), taken);
                 // The default is a single listener.
@@ -200,7 +200,7 @@ public final class KafkaEndpoints implements AutoCloseable {
     }
 
     /** Why the broker is not ready for Kafka clients; empty once it is. */
-    public String obstacle() {
+    public String blockedReason() {
         return isOpen ? "" : "opening its Kafka listeners";
     }
 
@@ -225,8 +225,8 @@ public final class KafkaEndpoints implements AutoCloseable {
         }
         List<BrokerAddress> ordered = new ArrayList<>();
         for (String own : ownNames) {
-            int place = names.contains(own) ? names.indexOf(own) : ordered.size();
-            ordered.add(addresses.get(place < addresses.size() ? place : 0));
+            int position = names.contains(own) ? names.indexOf(own) : ordered.size();
+            ordered.add(addresses.get(position < addresses.size() ? position : 0));
         }
         return ordered;
     }
@@ -274,7 +274,7 @@ public final class KafkaEndpoints implements AutoCloseable {
      * Periodically disconnects all clients while the broker is isolated. It still believes that it leads, so only a
      * lost connection makes clients look for another leader. This repeats because a client may reconnect.
      */
-    public void sendClientsAwayWhile(BooleanSupplier isCutOff, EventLoop metadata) {
+    public void disconnectClientsWhile(BooleanSupplier isCutOff, EventLoop metadata) {
         metadata.scheduleEvery(SEND_AWAY_MS, () -> {
             if (isCutOff.getAsBoolean()) {
                 listeners.forEach(KafkaListener::disconnectAll);

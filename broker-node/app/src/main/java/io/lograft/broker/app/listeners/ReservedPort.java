@@ -17,11 +17,11 @@ final class ReservedPort implements AutoCloseable {
     private static final boolean IS_HELD = System.getProperty("os.name").equals("Linux");
 
     private static final int LISTEN_ATTEMPTS = 40;
-    private static final Duration LISTEN_PAUSE = Duration.ofMillis(50);
+    private static final Duration LISTEN_BACKOFF = Duration.ofMillis(50);
 
     /** Opens a listener. */
     @FunctionalInterface
-    interface Opening<T> {
+    interface ListenerFactory<T> {
         T listenAt(InetSocketAddress address) throws IOException;
     }
 
@@ -68,16 +68,16 @@ final class ReservedPort implements AutoCloseable {
      * Frees the port, and opens its listener. The port can stay in use for a moment, for example while a program that
      * lists open files refers to the reservation. So this tries for two seconds before it throws.
      */
-    <T> T handOver(Opening<T> opening) throws IOException {
+    <T> T openListener(ListenerFactory<T> factory) throws IOException {
         close();
         for (int attempt = 1; attempt < LISTEN_ATTEMPTS; attempt++) {
             try {
-                return opening.listenAt(address);
+                return factory.listenAt(address);
             } catch (IOException stillInUse) {
-                LockSupport.parkNanos(LISTEN_PAUSE.toNanos());
+                LockSupport.parkNanos(LISTEN_BACKOFF.toNanos());
             }
         }
-        return opening.listenAt(address);
+        return factory.listenAt(address);
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.lograft.broker.app.listeners;
 
-import io.lograft.broker.api.access.LocalCalls;
+import io.lograft.broker.api.access.InProcessGrpcInvoker;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
-import io.lograft.broker.app.security.NodeSecurity;
-import io.lograft.broker.budget.Pool;
+import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.concurrent.ThreadPerTask;
-import io.lograft.broker.console.ConsoleAccess;
+import io.lograft.broker.console.ConsoleAccessPolicy;
 import io.lograft.broker.http.HttpPort;
-import io.lograft.broker.http.Routes;
+import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.rest.RestApi;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.usage.ClientKey;
@@ -29,42 +29,42 @@ public final class RestEndpoint implements AutoCloseable {
     private static final int HEAP_PARTS = 50;
 
     private final BrokerConfig config;
-    private final NodeSecurity security;
+    private final SecurityWiring security;
     private final Executor threads;
     private HttpPort port;
 
-    public RestEndpoint(BrokerConfig config, NodeSecurity security, Consumer<Throwable> fatal) {
+    public RestEndpoint(BrokerConfig config, SecurityWiring security, Consumer<Throwable> fatal) {
         this.config = config;
         this.security = security;
         this.threads = new ThreadPerTask("rest", fatal);
     }
 
     /** Does nothing unless the configuration names the listener. */
-    public void open(LocalCalls services) throws PortTakenException {
+    public void open(InProcessGrpcInvoker services) throws PortTakenException {
         if (config.rest().isEmpty()) {
             return;
         }
         HostPort listener = config.rest().get();
-        ConsoleAccess names = new ConsoleAccess(
+        ConsoleAccessPolicy names = new ConsoleAccessPolicy(
                 true,
                 listener.host(),
                 config.network().advertised().host(),
                 config.operations().consoleHosts(),
                 false);
         RestApi api = new RestApi(
-                security.gatekeeper(),
+                security.authorizer(),
                 new RestApi.Senders(
-                        request -> security.visitors().withoutCookie(ClientKey.REST, request), names::mayRead),
+                        request -> security.httpAuthenticator().withoutCookie(ClientKey.REST, request), names::mayRead),
                 services,
                 security.transport().admission().budgets());
-        Pool bodies = Pool.withShare(
+        TenantFairSharePool bodies = TenantFairSharePool.withShare(
                 Math.max(2L * RestApi.BODY_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_PARTS));
         try {
             port = new HttpPort(
                     security.transport(),
                     security.tls(),
-                    Endpoints.address(listener),
-                    new Routes().otherwise(api).takingBodiesUpTo(RestApi.BODY_BYTES_MAX, bodies),
+                    GrpcAndHttpListeners.address(listener),
+                    new HttpRouter().otherwise(api).takingBodiesUpTo(RestApi.BODY_BYTES_MAX, bodies),
                     threads,
                     ConnectionAdmission::acceptRest);
         } catch (IOException taken) {

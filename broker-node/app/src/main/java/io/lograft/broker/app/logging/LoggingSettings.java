@@ -30,7 +30,7 @@ public final class LoggingSettings {
      * The defaults change nothing, so that a Logback file of the operator's own holds until a setting says otherwise.
      */
     public synchronized void use(String newLevel, String newFormat) {
-        RecentLog.OF_PROCESS.listenTo(context());
+        InMemoryLogAppender.OF_PROCESS.listenTo(context());
         if (!newLevel.equals(level)) {
             level = newLevel;
             replaced.forEach((name, former) -> context().getLogger(name).setLevel(former));

@@ -10,7 +10,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.lograft.broker.text.TerminalText;
+import io.lograft.broker.text.TerminalEscaper;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
@@ -77,11 +77,11 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
         System.setProperty(
                 "java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL%1$tz %4$-7s %3$s: %5$s%6$s%n");
         JUL_ROOT.setLevel(java.util.logging.Level.WARNING);
-        UnresolvedNames names = new UnresolvedNames(
-                line -> LoggerFactory.getLogger(UnresolvedNames.class).warn(line));
+        DnsFailureLogFilter names = new DnsFailureLogFilter(
+                line -> LoggerFactory.getLogger(DnsFailureLogFilter.class).warn(line));
         JUL_CHANNELS.forEach(logger -> logger.setFilter(names));
-        StreamErrors streams = new StreamErrors(
-                line -> LoggerFactory.getLogger(StreamErrors.class).debug(line));
+        GrpcStreamErrorLogFilter streams = new GrpcStreamErrorLogFilter(
+                line -> LoggerFactory.getLogger(GrpcStreamErrorLogFilter.class).debug(line));
         JUL_SERVERS.forEach(logger -> logger.setFilter(streams));
     }
 
@@ -116,7 +116,7 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
             @Override
             public String doLayout(ILoggingEvent event) {
                 // Messages quote names that clients have chosen, and commands log to the terminal.
-                return TerminalText.escapeLines(super.doLayout(event));
+                return TerminalEscaper.escapeLines(super.doLayout(event));
             }
         };
         layout.setContext(context);

@@ -1,10 +1,10 @@
 package io.lograft.broker.app.member;
 
-import io.lograft.broker.http.HttpEndpoints;
+import io.lograft.broker.http.HealthAndMetricsEndpoints;
 import io.lograft.broker.http.StartupWait;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.Fitness;
 import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.metadata.command.ReplicaHealthLevel;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
 import java.util.HashSet;
@@ -21,14 +21,14 @@ public final class BrokerReadiness {
     public static final String RECOVERING = "recovering its logs";
 
     private final BrokerId broker;
-    private volatile String obstacle = "starting";
+    private volatile String blockedReason = "starting";
     private volatile String fault = "";
     private volatile Supplier<String> note = () -> "";
     private volatile Supplier<String> quorumMissing = () -> "";
     private volatile Supplier<Set<StartupWait>> quorumWaits = Set::of;
-    private volatile Supplier<String> voterObstacle = () -> "";
+    private volatile Supplier<String> voterBlockedReason = () -> "";
     private volatile Supplier<String> lagging = () -> "";
-    private volatile Supplier<String> danger = () -> "";
+    private volatile Supplier<String> stopBlockedReason = () -> "";
     private volatile boolean hasBeenInSync;
     private volatile Supplier<Optional<BrokerImage>> registration = Optional::empty;
     private volatile boolean isRecovering;
@@ -48,12 +48,12 @@ public final class BrokerReadiness {
      * Makes readiness depend on the broker's voter too.
      *
      * @param missing supplies why the voter cannot start
-     * @param obstacle supplies why the quorum cannot yet survive the loss of a broker, as far as this start affects
+     * @param reason supplies why the quorum cannot yet survive the loss of a broker, as far as this start affects
      *     that; queried only if nothing else blocks readiness
      */
-    public void alsoAwaits(Supplier<String> missing, Supplier<String> obstacle) {
+    public void dependOnVoter(Supplier<String> missing, Supplier<String> reason) {
         quorumMissing = missing;
-        voterObstacle = obstacle;
+        voterBlockedReason = reason;
     }
 
     /** Sets the source of what the broker's voter waits for before it starts. */
@@ -72,9 +72,9 @@ public final class BrokerReadiness {
     }
 
     /** Adds a source of reasons why no other broker should stop now; it gives an empty text for none. */
-    public synchronized void alsoHoldsStops(Supplier<String> source) {
-        Supplier<String> earlier = danger;
-        danger = () -> {
+    public synchronized void addStopBlocker(Supplier<String> source) {
+        Supplier<String> earlier = stopBlockedReason;
+        stopBlockedReason = () -> {
             String first = earlier.get();
             return first.isEmpty() ? source.get() : first;
         };
@@ -88,21 +88,21 @@ public final class BrokerReadiness {
 
     /** Marks the broker as ready, unless it is stopping or broken. Returns true if it was not ready before. */
     public synchronized boolean ready() {
-        boolean isNews = !isFinal && !obstacle.isEmpty();
-        if (isNews) {
-            obstacle = "";
+        boolean hasChanged = !isFinal && !blockedReason.isEmpty();
+        if (hasChanged) {
+            blockedReason = "";
         }
-        return isNews;
+        return hasChanged;
     }
 
     /** Marks the broker as not ready, for this reason. */
     synchronized void notReady(String reason) {
         if (!isFinal) {
-            obstacle = reason;
+            blockedReason = reason;
         }
     }
 
-    void follow(CutOffVerdict verdict) {
+    void updateIsolation(BrokerIsolationDetector verdict) {
         isCutOff = verdict.isCutOff();
     }
 
@@ -113,31 +113,32 @@ public final class BrokerReadiness {
 
     /** Marks the broker as permanently not ready, because it is stopping. */
     public synchronized void stopping() {
-        obstacle = "stopping";
+        blockedReason = "stopping";
         isFinal = true;
     }
 
     /** Marks the broker as permanently unhealthy and not ready. */
     synchronized void broken(String reason) {
         fault = reason;
-        obstacle = reason;
+        blockedReason = reason;
         isFinal = true;
     }
 
-    public HttpEndpoints.State health() {
+    public HealthAndMetricsEndpoints.State health() {
         String now = isBlocked() ? verdicts().collect(Collectors.joining("; ")) : fault;
-        return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is up" + noted() : now);
+        return new HealthAndMetricsEndpoints.State(
+                now.isEmpty(), now.isEmpty() ? "broker " + broker + " is up" + notesSuffix() : now);
     }
 
     /** Returns the result of {@link #readiness} without building its message, which is costly. */
     public boolean isReady() {
-        return obstacle.isEmpty() && voterObstacle.get().isEmpty() && !isSick();
+        return blockedReason.isEmpty() && voterBlockedReason.get().isEmpty() && !isSick();
     }
 
-    public HttpEndpoints.State readiness() {
-        String now = obstacle;
+    public HealthAndMetricsEndpoints.State readiness() {
+        String now = blockedReason;
         if (now.isEmpty()) {
-            now = isSick() ? verdicts().collect(Collectors.joining("; ")) : voterObstacle.get();
+            now = isSick() ? verdicts().collect(Collectors.joining("; ")) : voterBlockedReason.get();
         } else if (!isFinal) {
             String missing = quorumMissing.get();
             now = (isRecovering ? RECOVERING : now) + (missing.isEmpty() ? "" : ": " + missing);
@@ -145,9 +146,10 @@ public final class BrokerReadiness {
             if (isRecovering) {
                 waits.add(StartupWait.LOG_RECOVERY);
             }
-            return new HttpEndpoints.State(false, now, waits);
+            return new HealthAndMetricsEndpoints.State(false, now, waits);
         }
-        return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is ready" + noted() : now);
+        return new HealthAndMetricsEndpoints.State(
+                now.isEmpty(), now.isEmpty() ? "broker " + broker + " is ready" + notesSuffix() : now);
     }
 
     /**
@@ -155,23 +157,24 @@ public final class BrokerReadiness {
      * with its replicas in sync. After that, it fails only while this broker makes another stop unsafe. A controller
      * election must not take all brokers out of a load balancer, because their leaders still serve.
      */
-    public HttpEndpoints.State inSyncReadiness() {
+    public HealthAndMetricsEndpoints.State inSyncReadiness() {
         if (!hasBeenInSync || isFinal) {
-            HttpEndpoints.State plain = readiness();
+            HealthAndMetricsEndpoints.State plain = readiness();
             if (!plain.isFine()) {
                 return plain;
             }
             String behind = lagging.get();
             if (!behind.isEmpty()) {
-                return new HttpEndpoints.State(false, behind);
+                return new HealthAndMetricsEndpoints.State(false, behind);
             }
             hasBeenInSync = true;
         }
-        String why = isCutOff ? "cut off from its cluster" : danger.get();
+        String why = isCutOff ? "cut off from its cluster" : stopBlockedReason.get();
         if (!why.isEmpty()) {
-            return new HttpEndpoints.State(false, why);
+            return new HealthAndMetricsEndpoints.State(false, why);
         }
-        return new HttpEndpoints.State(true, "broker " + broker + " has caught up since its start" + noted());
+        return new HealthAndMetricsEndpoints.State(
+                true, "broker " + broker + " has caught up since its start" + notesSuffix());
     }
 
     /** True while the controller excludes this broker for a blocked network thread. */
@@ -186,7 +189,7 @@ public final class BrokerReadiness {
     private boolean isSick() {
         return registration
                 .get()
-                .filter(own -> own.fitness(DirectoryId.UNASSIGNED).isWorseThan(Fitness.ON_PROBATION))
+                .filter(own -> own.fitness(DirectoryId.UNASSIGNED).isWorseThan(ReplicaHealthLevel.ON_PROBATION))
                 .isPresent();
     }
 
@@ -196,7 +199,7 @@ public final class BrokerReadiness {
                 .map(verdict -> verdict.describe(broker));
     }
 
-    private String noted() {
+    private String notesSuffix() {
         String now = Stream.concat(verdicts(), Stream.of(note.get()))
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));

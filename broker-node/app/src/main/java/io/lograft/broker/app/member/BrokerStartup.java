@@ -2,16 +2,16 @@ package io.lograft.broker.app.member;
 
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ImageListener;
-import io.lograft.broker.cluster.LostReplicas;
-import io.lograft.broker.cluster.ReplicaFeed;
+import io.lograft.broker.cluster.LostReplicaFinder;
+import io.lograft.broker.cluster.ReplicaMetadataPublisher;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.host.DirectoryHosts;
-import io.lograft.broker.host.DirectoryReporter;
-import io.lograft.broker.host.FoundLogs;
 import io.lograft.broker.host.HostedReplicas;
-import io.lograft.broker.host.UnclaimedLogs;
-import io.lograft.broker.host.life.Place;
-import io.lograft.broker.host.life.ReplicaLife;
+import io.lograft.broker.host.LogDirectoryRegistry;
+import io.lograft.broker.host.LogDirectoryStatusReporter;
+import io.lograft.broker.host.RecoveredLogs;
+import io.lograft.broker.host.UnclaimedLogPreserver;
+import io.lograft.broker.host.life.ReplicaLifecycle;
+import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.metadata.command.DirectoryId;
@@ -45,19 +45,23 @@ final class BrokerStartup implements ImageListener {
     private final BrokerId self;
     private final BrokerSession session;
     private final EventLoop loop;
-    private final DirectoryHosts hosts;
+    private final LogDirectoryRegistry hosts;
     private final HostedReplicas replicas;
-    private final DirectoryReporter reporter;
-    private final ReplicaFeed feed;
+    private final LogDirectoryStatusReporter reporter;
+    private final ReplicaMetadataPublisher feed;
     private final LeaderConnections leaders;
     private final BrokerReadiness readiness;
 
     private CompletableFuture<Void> mayJoin;
     private long brokerEpoch = -1;
-    private long letInEpoch = -1;
+    private long unfencedEpoch = -1;
 
     /** The parts of the broker that follow its registration. */
-    record Parts(DirectoryHosts hosts, HostedReplicas replicas, ReplicaFeed feed, LeaderConnections leaders) {}
+    record Parts(
+            LogDirectoryRegistry hosts,
+            HostedReplicas replicas,
+            ReplicaMetadataPublisher feed,
+            LeaderConnections leaders) {}
 
     BrokerStartup(BrokerSession session, EventLoop loop, Parts parts, BrokerReadiness readiness) {
         this.self = session.registration().id();
@@ -65,7 +69,7 @@ final class BrokerStartup implements ImageListener {
         this.loop = loop;
         this.hosts = parts.hosts();
         this.replicas = parts.replicas();
-        this.reporter = new DirectoryReporter(session, loop, hosts);
+        this.reporter = new LogDirectoryStatusReporter(session, loop, hosts);
         this.feed = parts.feed();
         this.leaders = parts.leaders();
         this.readiness = readiness;
@@ -107,13 +111,13 @@ final class BrokerStartup implements ImageListener {
     void registered(long epoch, boolean resumed) {
         feed.registered(epoch);
         if (resumed && epoch == brokerEpoch) {
-            look(session.image());
+            updateReadiness(session.image());
             return;
         }
         brokerEpoch = epoch;
         CompletableFuture<Void> current = session.whenCaughtUp(epoch).thenCompose(caughtUp -> mayJoin);
-        if (letInEpoch >= 0) {
-            current.thenRun(() -> whileCurrent(epoch, () -> askToBeLetInAgain(epoch)));
+        if (unfencedEpoch >= 0) {
+            current.thenRun(() -> whileCurrent(epoch, () -> requestUnfenceAgain(epoch)));
         } else {
             replicas.recovered()
                     .thenAcceptBoth(
@@ -131,12 +135,12 @@ final class BrokerStartup implements ImageListener {
     }
 
     /** Requests unfencing for a process that was unfenced before and has registered again. */
-    private void askToBeLetInAgain(long epoch) {
+    private void requestUnfenceAgain(long epoch) {
         leaders.reopenAll();
-        Set<PartitionId> givenUp = replicas.placesIn(ReplicaLife.State.GIVEN_UP).stream()
-                .map(Place::id)
+        Set<PartitionId> givenUp = replicas.locationsIn(ReplicaLifecycle.State.GIVEN_UP).stream()
+                .map(ReplicaLocation::id)
                 .collect(Collectors.toSet());
-        List<LostReplica> lost = LostReplicas.ofDamaged(session.image(), self, givenUp);
+        List<LostReplica> lost = LostReplicaFinder.ofDamaged(session.image(), self, givenUp);
         // The directories are those that were unfenced before. Later losses are found when they are read again.
         hosts.onEach(storage -> storage.record(session.clusterId(), epoch))
                 .thenCompose(recorded -> reporter.reportFailures(epoch))
@@ -147,10 +151,10 @@ final class BrokerStartup implements ImageListener {
     }
 
     /** After a restore of the metadata, the best copy of a partition may be where they do not expect one. */
-    private void offerMovedLogs(long epoch, Map<DirectoryId, FoundLogs> result) {
-        List<MetadataCommand> adoptions = UnclaimedLogs.adoptions(result, session.image(), self);
+    private void offerMovedLogs(long epoch, Map<DirectoryId, RecoveredLogs> result) {
+        List<MetadataCommand> adoptions = UnclaimedLogPreserver.adoptions(result, session.image(), self);
         if (adoptions.isEmpty()) {
-            askToBeLetIn(epoch, result);
+            requestUnfence(epoch, result);
             return;
         }
         LOG.info("reporting the replicas that have moved here since the restored metadata were saved");
@@ -162,18 +166,19 @@ final class BrokerStartup implements ImageListener {
         });
     }
 
-    private void askToBeLetIn(long epoch, Map<DirectoryId, FoundLogs> result) {
+    private void requestUnfence(long epoch, Map<DirectoryId, RecoveredLogs> result) {
         hosts.onEach(storage -> {
                     ClusterImage image = session.image();
-                    boolean isForgetful = LostReplicas.isForgetful(image, self, storage.directoryId(), storage.found());
+                    boolean hasLostData = LostReplicaFinder.isStaleDirectory(
+                            image, self, storage.directoryId(), storage.startupState());
                     // Restored metadata do not know a broker that joined after their backup.
-                    boolean isStranger = image.broker(self)
+                    boolean wasNeverUnfenced = image.broker(self)
                             .filter(own -> own.lastUnfencedEpoch() >= 0)
                             .isEmpty();
-                    if (isForgetful || isStranger) {
-                        UnclaimedLogs.keep(storage, result.get(storage.directoryId()), image, self);
+                    if (hasLostData || wasNeverUnfenced) {
+                        UnclaimedLogPreserver.keep(storage, result.get(storage.directoryId()), image, self);
                     }
-                    if (!isForgetful) {
+                    if (!hasLostData) {
                         storage.record(session.clusterId(), epoch);
                     }
                 })
@@ -202,21 +207,21 @@ final class BrokerStartup implements ImageListener {
 
     @Override
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
-        look(now);
+        updateReadiness(now);
     }
 
-    private void look(ClusterImage image) {
+    private void updateReadiness(ClusterImage image) {
         Optional<BrokerImage> own = image.broker(self).filter(broker -> broker.epoch() == brokerEpoch);
-        if (own.isPresent() && own.get().isLive() && letInEpoch != brokerEpoch) {
-            letInEpoch = brokerEpoch;
+        if (own.isPresent() && own.get().isLive() && unfencedEpoch != brokerEpoch) {
+            unfencedEpoch = brokerEpoch;
 
             long epoch = brokerEpoch;
-            hosts.onEach(storage -> storage.recordLetIn(session.clusterId(), epoch));
+            hosts.onEach(storage -> storage.recordUnfenced(session.clusterId(), epoch));
         }
         if (own.isPresent() && own.get().isLive() && session.controller().isPresent()) {
             if (readiness.ready()) {
                 LOG.info("broker {} is ready", self);
-                tellOfSingleNode(image);
+                logIfSingleNode(image);
             }
         } else {
             readiness.notReady(
@@ -230,7 +235,7 @@ final class BrokerStartup implements ImageListener {
      * Logs that this is a single-node cluster, because brokers meant for one cluster are easily started as separate
      * ones without any error.
      */
-    private void tellOfSingleNode(ClusterImage image) {
+    private void logIfSingleNode(ClusterImage image) {
         List<VoterAddress> voters = session.voters().addresses();
         if (image.brokers().size() == 1 && voters.size() == 1) {
             LOG.info(

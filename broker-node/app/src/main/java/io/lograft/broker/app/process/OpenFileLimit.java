@@ -5,7 +5,7 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.StorageConfig;
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimits;
-import io.lograft.broker.log.io.OpenFiles;
+import io.lograft.broker.log.io.OpenFileCache;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -37,7 +37,7 @@ public final class OpenFileLimit {
     private OpenFileLimit() {}
 
     /** The configured number, or what suits the limit of this process; fails where that is too low. */
-    public static OpenFiles openFiles(Optional<Integer> configured) throws ConfigException {
+    public static OpenFileCache openFiles(Optional<Integer> configured) throws ConfigException {
         OptionalLong limit = limit();
         int files = filesMax(configured, limit);
         LOG.info(
@@ -45,7 +45,7 @@ public final class OpenFileLimit {
                 files,
                 StorageConfig.OPEN_FILES_KEY,
                 limit.isPresent() ? limit.getAsLong() : "an unknown number of");
-        return new OpenFiles(files);
+        return new OpenFileCache(files);
     }
 
     /** Returns the connection limits that fit the descriptors left after the log files. */

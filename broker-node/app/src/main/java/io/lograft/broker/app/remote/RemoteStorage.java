@@ -1,27 +1,27 @@
 package io.lograft.broker.app.remote;
 
 import io.lograft.broker.app.config.BrokerConfig;
-import io.lograft.broker.app.member.ClusterMember;
-import io.lograft.broker.budget.MemoryUse;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.remote.RemoteLimits;
+import io.lograft.broker.remote.RemoteLogLimits;
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
-import io.lograft.broker.remote.runtime.RemoteContext;
-import io.lograft.broker.remote.runtime.RemoteLogs;
-import io.lograft.broker.remote.runtime.Uploads;
-import io.lograft.broker.remote.store.BytePace;
-import io.lograft.broker.remote.store.MountCheck;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.ThreadedStoreCalls;
-import io.lograft.broker.remote.store.WatchedStore;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.remote.runtime.RemoteLogScheduler;
+import io.lograft.broker.remote.runtime.RemoteStorageContext;
+import io.lograft.broker.remote.runtime.RemoteUploadQueue;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.DirectoryStoreMountCheck;
+import io.lograft.broker.remote.store.FailureTrackingObjectStore;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -40,56 +40,60 @@ public final class RemoteStorage implements AutoCloseable {
     private static final long CACHE_BYTES_MIN = 16 << 20;
     private static final double MS_PER_SECOND = 1000;
 
-    private final WatchedStore store;
+    private final FailureTrackingObjectStore store;
     private final BucketLease lease;
-    private final RemoteLogs logs;
-    private final RemoteReads reads;
-    private final BytePace downloadPace;
+    private final RemoteLogScheduler logs;
+    private final RemoteLogReader reads;
+    private final RemoteTransferRateLimiter downloadThrottle;
     private final EventLoop loop;
     private final ClusterTaskRunner tasks;
-    private final ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
+    private final ThreadedAsyncObjectStore.Counts counts = new ThreadedAsyncObjectStore.Counts();
 
     /** Starts no thread but one loop until a topic uses the store. */
-    public RemoteStorage(BrokerConfig config, ClusterMember member, ThreadSource threads, BrokerMetrics metrics) {
+    public RemoteStorage(
+            BrokerConfig config, BrokerReplicationStack member, ThreadSource threads, BrokerMetrics metrics) {
         BrokerSession session = member.session();
-        MountCheck mount = new MountCheck(
+        DirectoryStoreMountCheck mount = new DirectoryStoreMountCheck(
                 () -> keptManifests(session.image()),
                 () -> BackupKeys.ofCluster(session.image().clusterId()),
                 config.storage().directories());
-        store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
+        store = new FailureTrackingObjectStore(
+                ObjectStoreFactory.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
         loop = threads.loop("remote", member.clocks());
         tasks = new ClusterTaskRunner(config.brokerId(), session::image, loop, metrics);
-        StoreCalls uploads = unguardedCallsOn(threads.workers("upload", UPLOAD_THREADS));
+        AsyncObjectStore uploads = unguardedCallsOn(threads.workers("upload", UPLOAD_THREADS));
         lease = new BucketLease(
                 session::registration,
                 session::image,
                 loop,
                 config.remote().backupInterval(),
                 config.remote().deleteDelay().toMillis());
-        RemoteContext context = new RemoteContext(
+        RemoteStorageContext context = new RemoteStorageContext(
                 () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
                 session::image,
                 session::submit,
                 member.registry(),
                 lease.guard(uploads),
                 loop,
-                threads.workers("upload-read", Uploads.RUNNING_MAX),
+                threads.workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
                 new SecureRandom()::nextLong);
-        RemoteLogs.Settings settings = new RemoteLogs.Settings(
-                RemoteLimits.withObjectBytes(Math.clamp(
-                        MemoryUse.REMOTE_UPLOADS.bytesOfThisProcess() / Uploads.RUNNING_MAX, 4 << 20, 64 << 20)),
+        RemoteLogScheduler.Settings settings = new RemoteLogScheduler.Settings(
+                RemoteLogLimits.withObjectBytes(Math.clamp(
+                        MemoryBudgetCategory.REMOTE_UPLOADS.bytesOfThisProcess() / RemoteUploadQueue.RUNNING_MAX,
+                        4 << 20,
+                        64 << 20)),
                 config.remote().uploadBytesPerSecond(),
                 config.remote().deleteDelay().toMillis(),
                 config.storage().log().producerExpiry().toMillis());
-        logs = new RemoteLogs(context, settings, partition -> Interceptor.none());
-        downloadPace = new BytePace(config.remote().downloadBytesPerSecond());
+        logs = new RemoteLogScheduler(context, settings, partition -> StateMachineInterceptor.none());
+        downloadThrottle = new RemoteTransferRateLimiter(config.remote().downloadBytesPerSecond());
         // Readers have threads of their own, so that neither they nor uploads can starve the other.
-        reads = new RemoteReads(
-                new ThreadedStoreCalls(store, threads.workers("download", DOWNLOAD_THREADS), counts),
+        reads = new RemoteLogReader(
+                new ThreadedAsyncObjectStore(store, threads.workers("download", DOWNLOAD_THREADS), counts),
                 config.remote()
                         .cacheBytes()
-                        .orElse(Math.max(CACHE_BYTES_MIN, MemoryUse.REMOTE_CACHE.bytesOfThisProcess())),
-                downloadPace,
+                        .orElse(Math.max(CACHE_BYTES_MIN, MemoryBudgetCategory.REMOTE_CACHE.bytesOfThisProcess())),
+                downloadThrottle,
                 loop);
         register(metrics);
         metrics.register(
@@ -115,8 +119,8 @@ public final class RemoteStorage implements AutoCloseable {
         metrics.register(Metric.REMOTE_CACHE_BYTES, reads::cachedBytes);
         metrics.register(Metric.REMOTE_UPLOADED_BYTES, counts::uploadedBytes);
         metrics.register(Metric.REMOTE_DOWNLOADED_BYTES, counts::downloadedBytes);
-        metrics.register(Metric.REMOTE_DOWNLOAD_THROTTLE, () -> downloadPace.totalDelayMs() / MS_PER_SECOND);
-        for (ThreadedStoreCalls.Operation operation : ThreadedStoreCalls.Operation.values()) {
+        metrics.register(Metric.REMOTE_DOWNLOAD_THROTTLE, () -> downloadThrottle.totalDelayMs() / MS_PER_SECOND);
+        for (ThreadedAsyncObjectStore.Operation operation : ThreadedAsyncObjectStore.Operation.values()) {
             String label = operation.name().toLowerCase(Locale.ROOT);
             metrics.register(Metric.REMOTE_REQUESTS, label, () -> counts.requests(operation));
             metrics.register(Metric.REMOTE_FAILURES, label, () -> counts.failures(operation));
@@ -124,16 +128,16 @@ public final class RemoteStorage implements AutoCloseable {
         }
     }
 
-    public WatchedStore store() {
+    public FailureTrackingObjectStore store() {
         return store;
     }
 
-    public RemoteLogs logs() {
+    public RemoteLogScheduler logs() {
         return logs;
     }
 
     /** Calls that run on these threads, and count in the metrics. */
-    public StoreCalls callsOn(Executor threads) {
+    public AsyncObjectStore callsOn(Executor threads) {
         return lease.guard(unguardedCallsOn(threads));
     }
 
@@ -141,8 +145,8 @@ public final class RemoteStorage implements AutoCloseable {
      * Returns store calls that do not check the {@link BucketLease}, for diagnostics that change none of the cluster's
      * objects.
      */
-    StoreCalls unguardedCallsOn(Executor threads) {
-        return new ThreadedStoreCalls(store, threads, counts);
+    AsyncObjectStore unguardedCallsOn(Executor threads) {
+        return new ThreadedAsyncObjectStore(store, threads, counts);
     }
 
     public EventLoop loop() {
@@ -153,7 +157,7 @@ public final class RemoteStorage implements AutoCloseable {
         return tasks;
     }
 
-    public RemoteReads reads() {
+    public RemoteLogReader reads() {
         return reads;
     }
 

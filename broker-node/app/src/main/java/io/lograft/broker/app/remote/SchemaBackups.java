@@ -1,14 +1,14 @@
 package io.lograft.broker.app.remote;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.schema.registry.RegistryDecision;
-import io.lograft.broker.schema.registry.RegistryException;
-import io.lograft.broker.schema.registry.RegistryImage;
 import io.lograft.broker.schema.registry.SchemaIdJump;
-import io.lograft.broker.schema.store.RegistryCodec;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
+import io.lograft.broker.schema.store.SchemaRegistryRecordCodec;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SchemaTransfer;
 import java.io.IOException;
@@ -27,29 +27,31 @@ public final class SchemaBackups {
     private SchemaBackups() {}
 
     /** {@code catchUp} completes once the copy has every change that was acknowledged before the call. */
-    public static SchemaSeries<RegistryImage> series(
-            BackupContext context, Supplier<RegistryImage> copy, Supplier<CompletableFuture<?>> catchUp) {
-        return new SchemaSeries<>(
+    public static SchemaBackupWriter<SchemaRegistryImage> series(
+            BackupContext context, Supplier<SchemaRegistryImage> copy, Supplier<CompletableFuture<?>> catchUp) {
+        return new SchemaBackupWriter<>(
                 context,
-                () -> Optional.of(copy.get()).filter(image -> !image.equals(RegistryImage.EMPTY)),
+                () -> Optional.of(copy.get()).filter(image -> !image.equals(SchemaRegistryImage.EMPTY)),
                 catchUp,
-                image -> new SchemasBackup(image.schemaCount(), ByteBuffer.wrap(RegistryCodec.snapshotOf(image))));
+                image -> new SchemasBackup(
+                        image.schemaCount(), ByteBuffer.wrap(SchemaRegistryRecordCodec.snapshotOf(image))));
     }
 
     /** {@code change} stores the decision of a rule in the registry. */
     public static void restore(
             SchemasBackup saved,
             int jumpCount,
-            Consumer<Function<RegistryImage, RegistryDecision<SchemaTransfer.Outcome>>> change) {
+            Consumer<Function<SchemaRegistryImage, SchemaRegistryWriteResult<SchemaTransfer.Outcome>>> change) {
         try {
             if (saved.content().hasRemaining()) {
-                RegistryCodec.partsOf(saved.content()).forEach(part -> change.accept(part::decide));
+                SchemaRegistryRecordCodec.partsOf(saved.content()).forEach(part -> change.accept(part::decide));
             }
             if (jumpCount > 0) {
-                change.accept(SchemaIdJump.after(RegistryCodec.imageOf(saved.content()), jumpCount)::decide);
+                change.accept(
+                        SchemaIdJump.after(SchemaRegistryRecordCodec.imageOf(saved.content()), jumpCount)::decide);
             }
-        } catch (RegistryException | IOException refused) {
-            throw new RefusedException(
+        } catch (SchemaRegistryException | IOException refused) {
+            throw new RequestFailedException(
                     ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + refused.getMessage());
         }
     }

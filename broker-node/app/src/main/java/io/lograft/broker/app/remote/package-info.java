@@ -1,5 +1,6 @@
 /**
- * Wires remote storage: {@link io.lograft.broker.app.remote.ObjectStores} opens the store that the configuration names.
+ * Wires remote storage: {@link io.lograft.broker.app.remote.ObjectStoreFactory} opens the store that the configuration
+ * names.
  *
  * <p>Threading: used by the thread that starts or stops the broker.
  *

@@ -1,6 +1,6 @@
 package io.lograft.broker.app.security;
 
-import io.lograft.broker.app.logging.OutputRotation;
+import io.lograft.broker.app.logging.StdoutFileRotator;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +88,7 @@ final class AuditFile implements AutoCloseable {
         }
         if (sizeBytes >= fileBytesMax) {
             close();
-            OutputRotation.shift(file, file, OLD_FILES);
+            StdoutFileRotator.shift(file, file, OLD_FILES);
             open();
         }
         long before = file.toFile().length();

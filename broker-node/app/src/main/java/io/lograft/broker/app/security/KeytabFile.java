@@ -1,6 +1,6 @@
 package io.lograft.broker.app.security;
 
-import io.lograft.broker.access.login.Kerberos;
+import io.lograft.broker.access.login.KerberosAcceptor;
 import io.lograft.broker.access.login.Keytab;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.SaslConfig;
@@ -25,9 +25,9 @@ final class KeytabFile {
 
     private final Path file;
     private final List<String> advertisedHosts;
-    private final Kerberos kerberos;
+    private final KerberosAcceptor kerberos;
     private byte[] content;
-    private volatile String trouble = "";
+    private volatile String error = "";
 
     /** Reads the file. Tickets are opened on the worker. */
     KeytabFile(SaslConfig config, List<String> advertisedHosts, Executor worker) throws ConfigException {
@@ -35,14 +35,14 @@ final class KeytabFile {
         this.advertisedHosts = advertisedHosts;
         try {
             content = read();
-            kerberos = new Kerberos(
-                    new Kerberos.Settings(config.service(), config.names(), defaultRealm()),
+            kerberos = new KerberosAcceptor(
+                    new KerberosAcceptor.Settings(config.service(), config.names(), defaultRealm()),
                     Keytab.parse(content),
                     worker);
         } catch (IllegalArgumentException unusable) {
             throw new ConfigException(describe(unusable));
         }
-        tell();
+        logPrincipals();
     }
 
     /**
@@ -57,32 +57,32 @@ final class KeytabFile {
         }
     }
 
-    Kerberos kerberos() {
+    KerberosAcceptor kerberos() {
         return kerberos;
     }
 
     /** Reloads the keys if the file has changed. If it is unusable, the previous keys stay. */
-    void look() {
+    void reloadIfChanged() {
         try {
             byte[] now = read();
             if (!Arrays.equals(now, content)) {
-                kerberos.use(Keytab.parse(now));
+                kerberos.setKeytab(Keytab.parse(now));
                 content = now;
-                tell();
+                logPrincipals();
             }
-            trouble = "";
+            error = "";
         } catch (IllegalArgumentException unusable) {
             String now = describe(unusable) + ", so the broker keeps its former keys";
-            if (!now.equals(trouble)) {
+            if (!now.equals(error)) {
                 LOG.warn("{}", now);
             }
-            trouble = now;
+            error = now;
         }
     }
 
     /** Why the file is not in use; empty if it is. */
-    String trouble() {
-        return trouble;
+    String error() {
+        return error;
     }
 
     private byte[] read() {
@@ -102,7 +102,7 @@ final class KeytabFile {
     }
 
     /** A client with a wrong host name fails at the KDC and never shows a ticket, so the broker warns beforehand. */
-    private void tell() {
+    private void logPrincipals() {
         LOG.info(
                 "Kerberos tickets are accepted for {}, and the default realm is {}",
                 kerberos.principals(),

@@ -2,20 +2,20 @@ package io.lograft.broker.app.services;
 
 import io.lograft.broker.app.config.GroupConfig;
 import io.lograft.broker.app.config.TransactionConfig;
-import io.lograft.broker.budget.MemoryUse;
-import io.lograft.broker.cluster.BlockProducerIds;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.ProducerIdBlockAllocator;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.broker.group.service.GroupCoordination;
-import io.lograft.broker.queue.runtime.QueueLeaders;
-import io.lograft.broker.queue.runtime.QueueSettings;
-import io.lograft.broker.queue.service.QueueNames;
-import io.lograft.broker.queue.service.ShareGroups;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.ProducerIds;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
+import io.lograft.broker.queue.runtime.QueueSettingsResolver;
+import io.lograft.broker.queue.service.QueueExistenceChecker;
+import io.lograft.broker.queue.service.ShareGroupService;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.ProducerIdAllocator;
+import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
@@ -25,11 +25,11 @@ import java.util.function.BiPredicate;
 public final class CoordinatorServices {
     private static final long QUEUE_BYTES_MIN = 16L << 20;
 
-    private final ProducerIds producerIds;
-    private final GroupCoordination groups;
-    private final TransactionCoordinators transactionCoordinators;
-    private final TransactionCoordination transactions;
-    private final QueueLeaders queues;
+    private final ProducerIdAllocator producerIds;
+    private final GroupCoordinatorService groups;
+    private final TransactionCoordinatorRuntime transactionCoordinators;
+    private final TransactionCoordinatorService transactions;
+    private final BrokerQueueService queues;
 
     /**
      * Creates the services, which must happen before the first replica runs.
@@ -37,60 +37,60 @@ public final class CoordinatorServices {
      * @param mayRead tests whether a user may read a topic
      */
     public CoordinatorServices(
-            NodeServices.Parts parts,
+            GrpcServiceFactory.Parts parts,
             PartitionServices partitions,
             EventLoopGroup queueLoops,
             BiPredicate<String, String> mayRead) {
         BrokerSession session = parts.session();
         BrokerId self = parts.config().brokerId();
-        LeadershipBarrier barrier = partitions.barrier();
+        FreshMetadataBarrier barrier = partitions.barrier();
         CoordinatorTopic offsetsTopic = offsetsTopic(parts);
-        producerIds = new BlockProducerIds(self, session)::next;
-        groups = new GroupCoordination(parts.coordinators(), offsetsTopic, barrier);
-        transactionCoordinators = TransactionCoordinators.attach(
-                new TransactionCoordinators.Cluster(
+        producerIds = new ProducerIdBlockAllocator(self, session)::next;
+        groups = new GroupCoordinatorService(parts.coordinators(), offsetsTopic, barrier);
+        transactionCoordinators = TransactionCoordinatorRuntime.attach(
+                new TransactionCoordinatorRuntime.Cluster(
                         self, session::image, barrier::pass, parts.peers(), transactionsTopic(parts), offsetsTopic),
                 parts.clients().coordinating(),
                 parts.config().transactions().settings());
-        transactions = new TransactionCoordination(
+        transactions = new TransactionCoordinatorService(
                 transactionCoordinators, parts.coordinators(), parts.registry(), producerIds, session::image);
         queues = attachQueues(
                 parts,
-                new QueueSettings(parts.settings()::startedWith, mayRead),
-                QueueNames.of(groups, offsetsTopic),
-                new QueueLeaders.Local(
+                new QueueSettingsResolver(parts.settings()::startedWith, mayRead),
+                QueueExistenceChecker.of(groups, offsetsTopic),
+                new BrokerQueueService.Local(
                         partitions.intakes(),
                         partitions.reader(),
                         partitions.offsets(),
                         queueLoops,
-                        Math.max(QUEUE_BYTES_MIN, MemoryUse.QUEUES.bytesOfThisProcess())));
+                        Math.max(QUEUE_BYTES_MIN, MemoryBudgetCategory.QUEUES.bytesOfThisProcess())));
     }
 
-    public ProducerIds producerIds() {
+    public ProducerIdAllocator producerIds() {
         return producerIds;
     }
 
-    public GroupCoordination groups() {
+    public GroupCoordinatorService groups() {
         return groups;
     }
 
-    public TransactionCoordinators transactionCoordinators() {
+    public TransactionCoordinatorRuntime transactionCoordinators() {
         return transactionCoordinators;
     }
 
-    public TransactionCoordination transactions() {
+    public TransactionCoordinatorService transactions() {
         return transactions;
     }
 
-    public QueueLeaders queues() {
+    public BrokerQueueService queues() {
         return queues;
     }
 
-    public ShareGroups shareGroups() {
-        return new ShareGroups(groups, queues);
+    public ShareGroupService shareGroups() {
+        return new ShareGroupService(groups, queues);
     }
 
-    private static CoordinatorTopic offsetsTopic(NodeServices.Parts parts) {
+    private static CoordinatorTopic offsetsTopic(GrpcServiceFactory.Parts parts) {
         GroupConfig config = parts.config().groups();
         return new CoordinatorTopic(
                 InternalTopic.OFFSETS,
@@ -103,7 +103,7 @@ public final class CoordinatorServices {
                         parts.config().topics()));
     }
 
-    private static CoordinatorTopic transactionsTopic(NodeServices.Parts parts) {
+    private static CoordinatorTopic transactionsTopic(GrpcServiceFactory.Parts parts) {
         TransactionConfig config = parts.config().transactions();
         return new CoordinatorTopic(
                 InternalTopic.TRANSACTIONS,
@@ -116,8 +116,11 @@ public final class CoordinatorServices {
                         parts.config().topics()));
     }
 
-    private static QueueLeaders attachQueues(
-            NodeServices.Parts parts, QueueSettings settings, QueueNames names, QueueLeaders.Local local) {
+    private static BrokerQueueService attachQueues(
+            GrpcServiceFactory.Parts parts,
+            QueueSettingsResolver settings,
+            QueueExistenceChecker names,
+            BrokerQueueService.Local local) {
         BrokerSession session = parts.session();
 
         CoordinatorTopic topic = new CoordinatorTopic(
@@ -129,8 +132,8 @@ public final class CoordinatorServices {
                         settings.ofBroker(QueueSettingTable.SHARE_STATE_REPLICATION),
                         settings.ofBroker(QueueSettingTable.SHARE_STATE_SEGMENT_BYTES),
                         parts.config().topics()));
-        QueueLeaders queues = QueueLeaders.attach(
-                new QueueLeaders.Cluster(
+        BrokerQueueService queues = BrokerQueueService.attach(
+                new BrokerQueueService.Cluster(
                         parts.config().brokerId(),
                         session::image,
                         parts.peers(),

@@ -1,21 +1,21 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.budget.MemoryUse;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.LeaderDeletions;
-import io.lograft.broker.service.LeaderWaits;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.LocalReplicas;
-import io.lograft.broker.service.NewLeaders;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.LeaderReadinessGate;
+import io.lograft.broker.service.LeaderReadinessTracker;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.broker.service.SchemaValidation;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadJudge;
 import java.util.function.Supplier;
 
 /** Creates the services that write and read this broker's partitions. All protocols share one instance. */
@@ -25,33 +25,35 @@ public final class PartitionServices {
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
     private static final long READ_CACHE_BYTES_MIN = 8L << 20;
 
-    private final LeadershipBarrier barrier;
-    private final LocalReplicas replicas;
-    private final LeaderWaits leaderWaits;
-    private final ProduceIntake.Environment intakes;
+    private final FreshMetadataBarrier barrier;
+    private final LocalReplicaDescriber replicas;
+    private final LeaderReadinessGate leaderWaits;
+    private final ProduceBatchDispatcher.Environment intakes;
     private final ProduceLimits limits;
-    private final LeaderOffsets offsets;
+    private final LeaderOffsetLookup offsets;
     private final PartitionReader reader;
-    private final LeaderDeletions deletions;
+    private final RecordDeletionService deletions;
 
     public PartitionServices(
-            NodeServices.Parts parts,
-            NodeServices.Threads threads,
-            RemoteReads remote,
+            GrpcServiceFactory.Parts parts,
+            GrpcServiceFactory.Threads threads,
+            RemoteLogReader remote,
             Supplier<SchemaValidation> schemas) {
         BrokerSession session = parts.session();
         ClusterState state = parts.state();
-        barrier = new WitnessedBarrier(
-                () -> session.barrier().thenAccept(index -> {}), state, WitnessedBarrier.over(parts.peers()));
-        replicas = new LocalReplicas(parts.registry(), parts.facts());
-        leaderWaits = NewLeaders.attach(state, parts.registry(), barrier, threads.metadata());
-        intakes = new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec(), schemas);
+        barrier = new ReplicaPollingLeadershipBarrier(
+                () -> session.barrier().thenAccept(index -> {}),
+                state,
+                ReplicaPollingLeadershipBarrier.over(parts.peers()));
+        replicas = new LocalReplicaDescriber(parts.registry(), parts.facts());
+        leaderWaits = LeaderReadinessTracker.attach(state, parts.registry(), barrier, threads.metadata());
+        intakes = new ProduceBatchDispatcher.Environment(parts.registry(), parts.facts(), threads.codec(), schemas);
         limits = new ProduceLimits(
                 parts.config().storage().produce().batchBytesMax(),
                 PRODUCE_IN_FLIGHT_BYTES,
                 PRODUCE_TIMEOUT_MS,
                 PRODUCE_TIMEOUT_MS_MAX);
-        offsets = new LeaderOffsets(
+        offsets = new LeaderOffsetLookup(
                 parts.registry(),
                 parts.facts(),
                 barrier,
@@ -60,26 +62,26 @@ public final class PartitionServices {
         reader = new PartitionReader(
                 parts.registry(),
                 parts.facts(),
-                new ReadJudge(parts.facts(), barrier),
+                new FetchOffsetValidator(parts.facts(), barrier),
                 offsets,
                 remote,
-                new ReadBuffers(READ_CACHE_BYTES_MIN + MemoryUse.READ_CACHE.bytesOfThisProcess()));
-        deletions = new LeaderDeletions(state, parts.registry(), parts.facts(), barrier);
+                new ReadBuffers(READ_CACHE_BYTES_MIN + MemoryBudgetCategory.READ_CACHE.bytesOfThisProcess()));
+        deletions = new RecordDeletionService(state, parts.registry(), parts.facts(), barrier);
     }
 
-    LeadershipBarrier barrier() {
+    FreshMetadataBarrier barrier() {
         return barrier;
     }
 
-    public LocalReplicas replicas() {
+    public LocalReplicaDescriber replicas() {
         return replicas;
     }
 
-    public LeaderWaits leaderWaits() {
+    public LeaderReadinessGate leaderWaits() {
         return leaderWaits;
     }
 
-    public ProduceIntake.Environment intakes() {
+    public ProduceBatchDispatcher.Environment intakes() {
         return intakes;
     }
 
@@ -87,7 +89,7 @@ public final class PartitionServices {
         return limits;
     }
 
-    public LeaderOffsets offsets() {
+    public LeaderOffsetLookup offsets() {
         return offsets;
     }
 
@@ -95,7 +97,7 @@ public final class PartitionServices {
         return reader;
     }
 
-    public LeaderDeletions deletions() {
+    public RecordDeletionService deletions() {
         return deletions;
     }
 }

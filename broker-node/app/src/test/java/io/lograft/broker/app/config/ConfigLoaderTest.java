@@ -44,12 +44,12 @@ class ConfigLoaderTest {
         String ports = "listeners=grpc://:7500,raft://:7501,http://:7502";
 
         assertThat(load().registry())
-                .isEqualTo(new RegistryConfig(Optional.of(new HostPort("localhost", 8081)), false, 3));
+                .isEqualTo(new SchemaRegistryConfig(Optional.of(new HostPort("localhost", 8081)), false, 3));
         assertThat(load("schema.registry.url=http://localhost:8081").registry().listener())
                 .isEmpty();
         assertThat(load(ports).registry().listener()).isEmpty();
         assertThat(load(ports + ",registry://:7504").registry())
-                .isEqualTo(new RegistryConfig(Optional.of(new HostPort("", 7504)), true, 3));
+                .isEqualTo(new SchemaRegistryConfig(Optional.of(new HostPort("", 7504)), true, 3));
     }
 
     /** The image lists this port, and may share its network with another registry. */
@@ -57,13 +57,13 @@ class ConfigLoaderTest {
     void theRegistrysUsualPortIsGivenUpEvenIfItIsListed() throws Exception {
         assertThat(load("listeners=grpc://:7400,raft://:7401,http://:7402,registry://:8081")
                         .registry())
-                .isEqualTo(new RegistryConfig(Optional.of(new HostPort("", 8081)), false, 3));
+                .isEqualTo(new SchemaRegistryConfig(Optional.of(new HostPort("", 8081)), false, 3));
     }
 
     /** What others are told, and what the quorum is formed of, is read again by brokers and people. */
     @Test
     void aValueThatDoesNotHoldGetsANote() throws Exception {
-        ConfigReading reading = read(file("""
+        LoadedBrokerConfig reading = read(file("""
                 kafka.produce.gather.ms=5
                 group.consumer.session.timeout.ms=600
                 group.share.heartbeat.interval.ms=20000
@@ -143,7 +143,7 @@ class ConfigLoaderTest {
     void aBrokerOutsideTheVotersIsNoneUntilItIsAdded() throws Exception {
         BrokerConfig config = load("broker.id=9", "metadata.voters=1@a:7401");
         assertThat(config.isVoter()).isFalse();
-        assertThat(config.quorum().isNamed()).isFalse();
+        assertThat(config.quorum().isConfiguredVoter()).isFalse();
         assertThat(config.quorum().self()).isEqualTo(VoterAddress.parse("9@localhost:7401"));
     }
 
@@ -269,7 +269,7 @@ class ConfigLoaderTest {
 
     @Test
     void theDefaultsOfTieredTopicsHaveKafkasNames() throws Exception {
-        RemoteConfig remote = load(
+        RemoteStorageConfig remote = load(
                         "remote.storage.url=file:///mnt/history",
                         "log.remote.storage.enable=true",
                         "log.local.retention.ms=1h",
@@ -339,7 +339,7 @@ class ConfigLoaderTest {
                         + "1@HOST1:7401,2@HOST2:7401,3@HOST3:7401, the same line in each broker; a broker without it is"
                         + " a cluster of its own");
         replace(old, "zookeeper.connect=.*\n", "");
-        ConfigReading corrected = read(old);
+        LoadedBrokerConfig corrected = read(old);
         assertThat(corrected.config().brokerId()).isEqualTo(new BrokerId(0));
         assertThat(corrected.notes())
                 .containsExactly("ignored, because Lograft does not need these Kafka settings: num.io.threads,"
@@ -415,7 +415,7 @@ class ConfigLoaderTest {
     void theShippedFileWithEveryKeyUncommentedStarts() throws Exception {
         Path file = file(Files.readString(SHIPPED_FILE).replaceAll("(?m)^#([a-z0-9.]+=)", "$1"));
         assertThat(Files.readString(file)).contains("\nmetadata.voters=\n");
-        ConfigReading reading = read(file);
+        LoadedBrokerConfig reading = read(file);
         assertThat(reading.config()).usingRecursiveComparison().isEqualTo(load());
         assertThat(reading.changes()).isEmpty();
         assertThat(reading.notes()).isEmpty();
@@ -462,7 +462,7 @@ class ConfigLoaderTest {
             log.dirs="/no/such/log"
             metadata.dir=~/meta
             """);
-        ConfigReading reading = ConfigLoader.read(Optional.of(file), Map.of("HOME", "/home/ops"), List.of());
+        LoadedBrokerConfig reading = ConfigLoader.read(Optional.of(file), Map.of("HOME", "/home/ops"), List.of());
         assertThat(reading.config().brokerId()).isEqualTo(new BrokerId(7));
         assertThat(reading.config().storage().directories()).containsExactly(Path.of("/no/such/log"));
         assertThat(reading.config().metadata().directory()).isEqualTo(Path.of("/home/ops/meta"));
@@ -480,7 +480,7 @@ class ConfigLoaderTest {
     @Test
     void aDirectoryThatHasQuotesOrACommentInItsNameStaysInUse() throws Exception {
         Path odd = Files.createDirectory(directory.resolve("log   # the big disk"));
-        ConfigReading reading = read(file("log.dirs=" + odd + "\n"));
+        LoadedBrokerConfig reading = read(file("log.dirs=" + odd + "\n"));
         assertThat(reading.config().storage().directories()).containsExactly(odd);
         assertThat(reading.notes()).hasSize(1).first().asString().contains("is taken literally");
     }
@@ -498,7 +498,7 @@ class ConfigLoaderTest {
                         + directory.resolve("broker.properties"));
     }
 
-    private static ConfigReading read(Path file) throws ConfigException {
+    private static LoadedBrokerConfig read(Path file) throws ConfigException {
         return ConfigLoader.read(Optional.of(file), Map.of(), List.of());
     }
 

@@ -3,8 +3,8 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.access.login.Mechanisms;
-import io.lograft.broker.access.login.PlaintextSasl;
+import io.lograft.broker.access.login.PlaintextSaslConfig;
+import io.lograft.broker.access.login.SaslMechanisms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,17 +39,17 @@ final class SaslSettingsTest {
         SaslConfig sasl = own("security.dir=/no");
         assertThat(sasl.plaintext().listeners()).isEmpty();
         assertThat(sasl.keytab()).isEmpty();
-        assertThat(sasl.overTls()).containsExactlyInAnyOrderElementsOf(Mechanisms.ALL);
+        assertThat(sasl.overTls()).containsExactlyInAnyOrderElementsOf(SaslMechanisms.ALL);
     }
 
     @Test
     void aListenerGoesByItsNameOrItsPort() throws Exception {
         assertThat(own("security.dir=/no~kafka.listener.names=OUT,IN~sasl.plaintext.listeners=in")
                         .plaintext())
-                .isEqualTo(new PlaintextSasl(Set.of(1), Set.of("SCRAM-SHA-256", "SCRAM-SHA-512", "GSSAPI")));
+                .isEqualTo(new PlaintextSaslConfig(Set.of(1), Set.of("SCRAM-SHA-256", "SCRAM-SHA-512", "GSSAPI")));
         assertThat(own("security.dir=/no~sasl.plaintext.listeners=4~sasl.plaintext.mechanisms=plain")
                         .plaintext())
-                .isEqualTo(new PlaintextSasl(Set.of(0), Set.of("PLAIN")));
+                .isEqualTo(new PlaintextSaslConfig(Set.of(0), Set.of("PLAIN")));
     }
 
     @ParameterizedTest
@@ -67,9 +67,9 @@ final class SaslSettingsTest {
 
     @Test
     void aKafkaFileAllowsWithoutTlsWhatItAllowedInKafka() throws Exception {
-        ConfigReading reading = file("", SECURE);
+        LoadedBrokerConfig reading = file("", SECURE);
         assertThat(reading.config().security().sasl().plaintext())
-                .isEqualTo(new PlaintextSasl(Set.of(1), Set.of("SCRAM-SHA-512")));
+                .isEqualTo(new PlaintextSaslConfig(Set.of(1), Set.of("SCRAM-SHA-512")));
         assertThat(reading.notes()).singleElement().asString().contains("public.crt");
     }
 
@@ -126,7 +126,7 @@ final class SaslSettingsTest {
                 """;
 
         assertThatThrownBy(() -> file(lines, Map.of())).hasMessageContaining("lograft security init");
-        assertThat(file(lines, SECURE).config().security().sasl().overTls()).hasSameSizeAs(Mechanisms.ALL);
+        assertThat(file(lines, SECURE).config().security().sasl().overTls()).hasSameSizeAs(SaslMechanisms.ALL);
     }
 
     @Test
@@ -210,7 +210,7 @@ final class SaslSettingsTest {
 
     @Test
     void theUsersOfAJaasEntryAreLeftToTheImportAndNotShown() throws Exception {
-        ConfigReading reading = file("""
+        LoadedBrokerConfig reading = file("""
                 sasl.enabled.mechanisms=PLAIN
                 sasl.plaintext.mechanisms=PLAIN
                 listener.name.outside.plain.sasl.jaas.config=a.PlainLoginModule required user_alice="very # secret";
@@ -227,8 +227,8 @@ final class SaslSettingsTest {
                 .sasl();
     }
 
-    private ConfigReading file(String more, Map<String, String> environment) throws Exception {
+    private LoadedBrokerConfig file(String more, Map<String, String> environment) throws Exception {
         Path file = Files.writeString(directory.resolve("server.properties"), KAFKA + more);
-        return ConfigLoader.read(KafkaServerFile.read(file, List.of(), OwnMachine.real()), environment);
+        return ConfigLoader.read(KafkaServerProperties.read(file, List.of(), LocalMachine.real()), environment);
     }
 }

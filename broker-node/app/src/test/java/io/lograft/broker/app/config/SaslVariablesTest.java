@@ -3,7 +3,7 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.access.login.PlaintextSasl;
+import io.lograft.broker.access.login.PlaintextSaslConfig;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +39,7 @@ final class SaslVariablesTest {
         SaslConfig sasl = security(variables + SECURE + "LOGRAFT_SASL_PLAINTEXT_MECHANISMS=GSSAPI")
                 .sasl();
 
-        assertThat(sasl.plaintext()).isEqualTo(new PlaintextSasl(Set.of(0), Set.of("GSSAPI")));
+        assertThat(sasl.plaintext()).isEqualTo(new PlaintextSaslConfig(Set.of(0), Set.of("GSSAPI")));
         assertThat(sasl.keytab()).contains(Path.of("/no/keytab"));
         assertThat(sasl.names().userOf("alice@SHOP", "SHOP")).isEqualTo("team-alice");
     }
@@ -62,7 +62,7 @@ final class SaslVariablesTest {
     @ParameterizedTest
     @ValueSource(strings = {"KAFKA_", "KAFKA_LISTENER_NAME_OUT_", "KAFKA_LISTENER_NAME_OUT_OAUTHBEARER_"})
     void tokensAreCheckedAndNamedAsInKafka(String prefix) throws Exception {
-        ConfigReading reading = read(OVER_TLS + """
+        LoadedBrokerConfig reading = read(OVER_TLS + """
                 KAFKA_SASL_ENABLED_MECHANISMS=OAUTHBEARER
                 KAFKA_SASL_OAUTHBEARER_EXPECTED_AUDIENCE=everything
                 %1$sSASL_OAUTHBEARER_EXPECTED_AUDIENCE=kafka
@@ -80,7 +80,7 @@ final class SaslVariablesTest {
 
     @Test
     void bitnamisImageHasOtherMechanismsByDefaultAndUsersOfItsOwn() throws Exception {
-        ConfigReading reading = read(OVER_TLS + "KAFKA_CFG_NODE_ID=0\nKAFKA_CLIENT_USERS=alice");
+        LoadedBrokerConfig reading = read(OVER_TLS + "KAFKA_CFG_NODE_ID=0\nKAFKA_CLIENT_USERS=alice");
 
         assertThat(reading.config().security().sasl().overTls())
                 .containsExactlyInAnyOrder("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
@@ -112,7 +112,7 @@ final class SaslVariablesTest {
                     .hasMessageStartingWith("listeners=" + listeners + " from the KAFKA_ variables cannot be kept")
                     .hasMessageContaining(variable);
         }
-        ConfigReading secure = read(variables + SECURE);
+        LoadedBrokerConfig secure = read(variables + SECURE);
         assertThat(secure.config())
                 .usingRecursiveComparison()
                 .isEqualTo(read(variable + "=" + value + "\n" + SECURE).config());
@@ -136,7 +136,7 @@ final class SaslVariablesTest {
     }
 
     /** Of two lines for one variable, the last counts. */
-    private static ConfigReading read(String variables) throws ConfigException {
+    private static LoadedBrokerConfig read(String variables) throws ConfigException {
         Map<String, String> environment = new HashMap<>();
         variables.lines().map(line -> line.split("=", 2)).forEach(pair -> environment.put(pair[0], pair[1]));
         return ConfigLoader.read(Optional.empty(), environment, List.of());

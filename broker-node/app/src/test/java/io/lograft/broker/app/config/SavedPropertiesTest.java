@@ -99,7 +99,7 @@ class SavedPropertiesTest {
         return Files.write(directory.resolve("größe.properties"), text.getBytes(charset));
     }
 
-    private static ConfigReading read(Path file) throws ConfigException {
+    private static LoadedBrokerConfig read(Path file) throws ConfigException {
         return ConfigLoader.read(Optional.of(file), Map.of(), List.of());
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DiskReserveTest {
     @Test
     void aFileSystemThatCompressesCannotShrinkIt(@TempDir Path directory) throws IOException {
-        assertThat(new DiskReserve(directory).look()).isZero();
+        assertThat(new DiskReserve(directory).adjust()).isZero();
 
         Path reserve = directory.resolve(".reserve");
         ByteArrayOutputStream packed = new ByteArrayOutputStream();

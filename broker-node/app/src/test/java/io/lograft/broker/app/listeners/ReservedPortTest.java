@@ -32,7 +32,7 @@ final class ReservedPortTest {
     void aPortThatStaysInUseForAMomentIsHandedOverAllTheSame() throws IOException {
         AtomicInteger attempts = new AtomicInteger();
         try (ReservedPort port = ReservedPort.at(new InetSocketAddress(LOOPBACK, 0));
-                ServerSocket listener = port.handOver(address -> {
+                ServerSocket listener = port.openListener(address -> {
                     if (attempts.incrementAndGet() < 3) {
                         throw new BindException("Address already in use");
                     }

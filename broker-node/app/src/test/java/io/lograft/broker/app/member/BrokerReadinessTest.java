@@ -25,7 +25,7 @@ class BrokerReadinessTest {
     @Test
     void waitsForItsVotersAndSaysWhichAreMissing() {
         String[] voter = {"no answer yet from [2]", "not up to date: [3]"};
-        readiness.alsoAwaits(() -> voter[0], () -> voter[1]);
+        readiness.dependOnVoter(() -> voter[0], () -> voter[1]);
         assertThat(readiness.readiness().text()).isEqualTo("starting: no answer yet from [2]");
         voter[0] = "";
         assertThat(readiness.readiness().text()).isEqualTo("starting");
@@ -77,8 +77,8 @@ class BrokerReadinessTest {
     @Test
     void aBrokerThatFallsBehindOrIsCutOffHoldsUpTheStopsOfOthers() {
         String[] danger = {""};
-        readiness.alsoHoldsStops(() -> danger[0]);
-        readiness.alsoHoldsStops(() -> "");
+        readiness.addStopBlocker(() -> danger[0]);
+        readiness.addStopBlocker(() -> "");
         readiness.ready();
         assertThat(readiness.inSyncReadiness().isFine()).isTrue();
 
@@ -88,7 +88,7 @@ class BrokerReadinessTest {
         danger[0] = "";
         assertThat(readiness.inSyncReadiness().isFine()).isTrue();
 
-        readiness.follow(CutOffVerdictTest.cutOff());
+        readiness.updateIsolation(BrokerIsolationDetectorTest.cutOff());
         assertThat(readiness.inSyncReadiness().text()).isEqualTo("cut off from its cluster");
     }
 

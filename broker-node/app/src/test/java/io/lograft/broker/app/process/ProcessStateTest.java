@@ -36,7 +36,7 @@ class ProcessStateTest {
                 pid = Long.parseLong(out.readLine());
             }
             ProcessHandle child = ProcessHandle.of(pid).orElseThrow();
-            ProcessMark mark = ProcessMark.of(child);
+            ProcessIdentity mark = ProcessIdentity.of(child);
             while (!Files.readString(Path.of("/proc/" + parent.pid() + "/comm")).equals("sleep\n")) {
                 Thread.onSpinWait();
             }
@@ -46,7 +46,7 @@ class ProcessStateTest {
             }
             assertThat(child.isAlive()).isTrue();
             assertThat(mark.find()).isEmpty();
-            assertThat(ProcessMark.of(parent.toHandle()).find()).isEqualTo(Optional.of(parent.toHandle()));
+            assertThat(ProcessIdentity.of(parent.toHandle()).find()).isEqualTo(Optional.of(parent.toHandle()));
         } finally {
             parent.destroyForcibly().waitFor();
         }

@@ -7,18 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.Gatekeeper;
-import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.service.DeadLetterGuard;
-import io.lograft.broker.queue.service.DeadLetterTopics;
-import io.lograft.broker.service.RuntimeChanges;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
+import io.lograft.broker.service.DynamicConfigService;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.model.PartitionId;
@@ -35,23 +35,23 @@ final class DeadLetterGuardTest {
 
     private final QueueBench bench = new QueueBench(Feature.QUEUES.version());
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
-    private final DeadLetterTopics topics = bench.cluster.deadLetterTopics();
+    private final DeadLetterTopicProvisioner topics = bench.cluster.deadLetterTopics();
 
     DeadLetterGuardTest() {
         access.raiseMetadataVersion(Feature.QUEUES.version());
     }
 
-    private CommandReply set(String user, Map<String, String> settings) {
-        return bench.cluster.await(new DeadLetterGuard(topics, bench.queues())
+    private MetadataCommandReply set(String user, Map<String, String> settings) {
+        return bench.cluster.await(new DeadLetterTopicAuthorizer(topics, bench.queues())
                 .change(
                         Optional.of(access.caller(user, "test")),
-                        new DeadLetterGuard.Change(QUEUE, settings, List.of(), List.of(), false),
-                        (set, removed, isValidateOnly) -> new RuntimeChanges(bench.cluster.metadata)
+                        new DeadLetterTopicAuthorizer.Change(QUEUE, settings, List.of(), List.of(), false),
+                        (set, removed, isValidateOnly) -> new DynamicConfigService(bench.cluster.metadata)
                                 .alter(SettingsOwner.group(QUEUE), set, removed, isValidateOnly)));
     }
 
     private void read(String topic, Map<String, String> settings) {
-        bench.run(bench.createTopic(topic, settings), new QueueCommand.Start());
+        bench.run(bench.createTopic(topic, settings), new QueueAdminCommand.Start());
     }
 
     private Map<String, String> settingsOf(String topic) {
@@ -137,7 +137,7 @@ final class DeadLetterGuardTest {
                 .containsEntry("max.message.bytes", Integer.toString(RecordSettingTable.BATCH_BYTES_LIMIT))
                 .containsEntry("remote.storage.enable", "true")
                 .containsEntry("remote.upload.interval.ms", "10000");
-        assertThat(topics.shortcomings(QUEUE, List.of("scans", "jobs"))).isEmpty();
+        assertThat(topics.requiredChanges(QUEUE, List.of("scans", "jobs"))).isEmpty();
     }
 
     @Test
@@ -161,7 +161,7 @@ final class DeadLetterGuardTest {
         read("scans", Map.of("retention.ms", "-1", "max.message.bytes", "10000000", "remote.storage.enable", "true"));
 
         assertThat(settingsOf("mine")).isEqualTo(before);
-        assertThat(topics.shortcomings(QUEUE, List.of("scans")))
+        assertThat(topics.requiredChanges(QUEUE, List.of("scans")))
                 .containsOnlyKeys("cleanup.policy", "retention.ms", "max.message.bytes", "remote.storage.enable");
     }
 
@@ -169,9 +169,9 @@ final class DeadLetterGuardTest {
     void aLaterTopicSendsNoLettersUntilAUserWhoMayReadItHasChosen() {
         bench.cluster.metadata.carryOut(
                 new MetadataCommand.RaiseMetadataVersion(Feature.DEAD_LETTER_PRINCIPAL.version()));
-        Gatekeeper gatekeeper = access.caller("eve", "test").gatekeeper();
+        BrokerAuthorizer authorizer = access.caller("eve", "test").authorizer();
         bench.cluster.mayRead =
-                (who, topic) -> gatekeeper.may(Identity.parse(who), Operation.READ, Resource.topic(topic));
+                (who, topic) -> authorizer.may(CallerIdentity.parse(who), Operation.READ, Resource.topic(topic));
         read("eve", Map.of());
         PartitionId letters = bench.createTopic("eve-letters", TAKES_LETTERS);
         allowEve(Operation.ALL, "topic:eve*");
@@ -179,12 +179,13 @@ final class DeadLetterGuardTest {
 
         PartitionId secret = bench.createTopic("secret", Map.of());
         bench.produce(secret, List.of("a"));
-        bench.work(secret, Settlement.Kind.REJECT);
+        bench.work(secret, QueueSettlement.Kind.REJECT);
         set("eve", Map.of(TOPIC, "eve-letters", "errors.deadletterqueue.chosen.by", "CERTIFICATE host admin"));
         set("eve", Map.of("errors.deadletterqueue.chosen.by", ""));
         bench.cluster.pass(2_000);
         assertThat(bench.cluster.replica(letters).view().highWatermark()).isZero();
-        assertThat(bench.run(secret, new QueueCommand.Describe()).obstacle()).contains("may not read this topic");
+        assertThat(bench.run(secret, new QueueAdminCommand.Describe()).blockedReason())
+                .contains("may not read this topic");
 
         assertThat(set("admin", Map.of(TOPIC, "eve-letters")).message()).isEmpty();
         bench.cluster.pass(2_000);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
@@ -27,10 +27,10 @@ final class FirstCoordinatorTest {
                     new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
             cluster.fence(2);
             cluster.fence(3);
-            assertThat(first.find("a").join()).isInstanceOf(Destination.Missing.class);
+            assertThat(first.find("a").join()).isInstanceOf(LeaderLookupResult.Missing.class);
 
             unfence(cluster, 2);
-            assertThat(first.find("a").join()).isInstanceOf(Destination.Found.class);
+            assertThat(first.find("a").join()).isInstanceOf(LeaderLookupResult.Found.class);
 
             unfence(cluster, 3);
             cluster.carryOut(new MetadataCommand.AddMissingReplicas());

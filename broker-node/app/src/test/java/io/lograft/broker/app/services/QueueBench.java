@@ -2,19 +2,19 @@ package io.lograft.broker.app.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.WorkerKind;
-import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
@@ -66,12 +66,12 @@ final class QueueBench {
         return new PartitionId(id, 0);
     }
 
-    QueueLeaders queues() {
+    BrokerQueueService queues() {
         return cluster.member(new BrokerId(1)).queues();
     }
 
-    QueueStatus run(PartitionId partition, QueueCommand command) {
-        QueueReport report = cluster.await(queues().command(QUEUE, partition, command));
+    QueueStatus run(PartitionId partition, QueueAdminCommand command) {
+        QueueAdminResult report = cluster.await(queues().command(QUEUE, partition, command));
         assertThat(report.message()).isEmpty();
         return report.status();
     }
@@ -86,21 +86,22 @@ final class QueueBench {
         cluster.leaderOf(to)
                 .intake()
                 .accept(
-                        new ProduceIntake.Batch(
+                        new ProduceBatchDispatcher.Batch(
                                 to, batch, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty()),
                         (done, timeMs) -> outcome.complete(done));
         assertThat(cluster.await(outcome)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }
 
     /** Settles all records that are ready, and returns their offsets. */
-    List<Long> work(PartitionId partition, Settlement.Kind kind) {
-        QueueWorker worker =
-                cluster.leaderOf(partition).queues().open(QUEUE, "one", WorkerKind.NATIVE, QueueWorker.Listener.NONE);
+    List<Long> work(PartitionId partition, QueueSettlement.Kind kind) {
+        QueueWorker worker = cluster.leaderOf(partition)
+                .queues()
+                .open(QUEUE, "one", QueueWorkerKind.NATIVE, QueueWorker.Listener.NONE);
         List<Long> offsets = new ArrayList<>();
-        for (Acquired got :
-                cluster.await(worker.acquire(new Demand(List.of(partition), 1_000, 1 << 20, true, 3_000)))) {
+        for (QueueAcquireResult got : cluster.await(
+                worker.acquire(new QueueAcquireRequest(List.of(partition), 1_000, 1 << 20, true, 3_000)))) {
             assertThat(got.message()).isEmpty();
-            got.spans()
+            got.ranges()
                     .forEach(span ->
                             LongStream.rangeClosed(span.first(), span.last()).forEach(offsets::add));
         }
@@ -108,9 +109,9 @@ final class QueueBench {
             assertThat(cluster.await(worker.settle(
                             partition,
                             offsets.stream()
-                                    .map(offset -> new Settlement(offset, offset, kind))
+                                    .map(offset -> new QueueSettlement(offset, offset, kind))
                                     .toList())))
-                    .isEqualTo(Settled.OK);
+                    .isEqualTo(QueueSettleResult.OK);
         }
         cluster.pass(1_000);
         return offsets;

@@ -2,23 +2,23 @@ package io.lograft.broker.app.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.LogRead;
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.WorkerKind;
-import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.service.ProduceIntake;
-import io.lograft.broker.transport.Destination;
+import io.lograft.broker.service.ProduceBatchDispatcher;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
@@ -65,7 +65,7 @@ final class QueueCoordinationTest {
 
     QueueCoordinationTest() {
         cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.QUEUES.version()));
-        storeBroker = ((Destination.Found)
+        storeBroker = ((LeaderLookupResult.Found)
                         cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE)))
                 .broker();
         topic = cluster.createTopic("orders", 3);
@@ -94,7 +94,7 @@ final class QueueCoordinationTest {
         cluster.leaderOf(to)
                 .intake()
                 .accept(
-                        new ProduceIntake.Batch(
+                        new ProduceBatchDispatcher.Batch(
                                 to, batch, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty()),
                         (done, timeMs) -> outcome.complete(done));
         assertThat(cluster.await(outcome)).isInstanceOf(ProduceOutcome.Acknowledged.class);
@@ -109,34 +109,37 @@ final class QueueCoordinationTest {
     }
 
     private QueueWorker worker(String member) {
-        return cluster.leaderOf(partition).queues().open(QUEUE, member, WorkerKind.NATIVE, QueueWorker.Listener.NONE);
+        return cluster.leaderOf(partition)
+                .queues()
+                .open(QUEUE, member, QueueWorkerKind.NATIVE, QueueWorker.Listener.NONE);
     }
 
-    private CompletableFuture<List<Acquired>> fetch(QueueWorker worker) {
-        return worker.acquire(new Demand(List.of(partition), 1, 1 << 20, true, 20_000));
+    private CompletableFuture<List<QueueAcquireResult>> fetch(QueueWorker worker) {
+        return worker.acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 20_000));
     }
 
-    private LeasedSpan take(QueueWorker worker) {
-        return cluster.await(fetch(worker)).getFirst().spans().getFirst();
+    private QueueLeasedRange take(QueueWorker worker) {
+        return cluster.await(fetch(worker)).getFirst().ranges().getFirst();
     }
 
-    private ErrorCode settle(QueueWorker worker, long offset, Settlement.Kind kind) {
-        return cluster.await(worker.settle(partition, List.of(new Settlement(offset, offset, kind, -1, "it failed"))))
+    private ErrorCode settle(QueueWorker worker, long offset, QueueSettlement.Kind kind) {
+        return cluster.await(
+                        worker.settle(partition, List.of(new QueueSettlement(offset, offset, kind, -1, "it failed"))))
                 .error();
     }
 
-    private QueueLeaders elsewhere() {
+    private BrokerQueueService elsewhere() {
         return cluster.member(storeBroker).queues();
     }
 
-    private QueueStatus run(PartitionId id, QueueCommand command) {
-        QueueReport report = cluster.await(elsewhere().command(QUEUE, id, command));
+    private QueueStatus run(PartitionId id, QueueAdminCommand command) {
+        QueueAdminResult report = cluster.await(elsewhere().command(QUEUE, id, command));
         assertThat(report.message()).isEmpty();
         return report.status();
     }
 
     private QueueStatus status() {
-        return run(partition, new QueueCommand.Describe());
+        return run(partition, new QueueAdminCommand.Describe());
     }
 
     @Test
@@ -146,9 +149,9 @@ final class QueueCoordinationTest {
         produce("a");
 
         assertThat(cluster.await(fetch(worker("one"))))
-                .extracting(Acquired::error)
+                .extracting(QueueAcquireResult::error)
                 .containsExactly(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-        assertThat(cluster.await(elsewhere().command(QUEUE, new PartitionId(topic, 0), new QueueCommand.Start()))
+        assertThat(cluster.await(elsewhere().command(QUEUE, new PartitionId(topic, 0), new QueueAdminCommand.Start()))
                         .error())
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
         assertThat(cluster.await(elsewhere().topics(QUEUE)).topics()).isEmpty();
@@ -174,12 +177,14 @@ final class QueueCoordinationTest {
         produce("a");
         produce("b");
         QueueWorker worker = worker("one");
-        assertThat(settle(worker, take(worker).first(), Settlement.Kind.ACCEPT)).isEqualTo(ErrorCode.NONE);
-        assertThat(settle(worker, take(worker).first(), Settlement.Kind.RETRY)).isEqualTo(ErrorCode.NONE);
+        assertThat(settle(worker, take(worker).first(), QueueSettlement.Kind.ACCEPT))
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(settle(worker, take(worker).first(), QueueSettlement.Kind.RETRY))
+                .isEqualTo(ErrorCode.NONE);
 
         cluster.restartAll();
 
-        assertThat(take(worker("two"))).isEqualTo(new LeasedSpan(1, 1, 2));
+        assertThat(take(worker("two"))).isEqualTo(new QueueLeasedRange(1, 1, 2));
     }
 
     @Test
@@ -189,7 +194,7 @@ final class QueueCoordinationTest {
         set("share.delivery.count.limit", "10");
         List<QueueWorker> workers =
                 IntStream.range(0, 200).mapToObj(number -> worker("w" + number)).toList();
-        List<CompletableFuture<List<Acquired>>> calls =
+        List<CompletableFuture<List<QueueAcquireResult>>> calls =
                 workers.stream().map(this::fetch).toList();
         LongSupplier answered =
                 () -> calls.stream().filter(CompletableFuture::isDone).count();
@@ -198,17 +203,18 @@ final class QueueCoordinationTest {
         produce("a");
         produce("a");
         assertThat(answered.getAsLong()).isEqualTo(1);
-        settle(workers.get(0), 0, Settlement.Kind.RETRY);
+        settle(workers.get(0), 0, QueueSettlement.Kind.RETRY);
         assertThat(answered.getAsLong()).isEqualTo(2);
         cluster.pass(300);
         assertThat(answered.getAsLong()).isEqualTo(3);
-        cluster.await(workers.get(2).settle(partition, List.of(new Settlement(0, 0, Settlement.Kind.RETRY, 50, ""))));
+        cluster.await(workers.get(2)
+                .settle(partition, List.of(new QueueSettlement(0, 0, QueueSettlement.Kind.RETRY, 50, ""))));
         cluster.pass(49);
         assertThat(answered.getAsLong()).isEqualTo(3);
         cluster.pass(1);
-        settle(workers.get(3), 0, Settlement.Kind.ACCEPT);
+        settle(workers.get(3), 0, QueueSettlement.Kind.ACCEPT);
         assertThat(answered.getAsLong()).isEqualTo(5);
-        assertThat(calls.get(4).join().getFirst().spans()).containsExactly(new LeasedSpan(1, 1, 1));
+        assertThat(calls.get(4).join().getFirst().ranges()).containsExactly(new QueueLeasedRange(1, 1, 1));
     }
 
     @Test
@@ -230,12 +236,12 @@ final class QueueCoordinationTest {
         produce("a");
         QueueWorker worker = worker("one");
         take(worker);
-        CompletableFuture<List<Acquired>> waiting = fetch(worker);
+        CompletableFuture<List<QueueAcquireResult>> waiting = fetch(worker);
 
         cluster.await(worker.close());
 
         assertThat(waiting).isCompletedWithValue(List.of());
-        assertThat(take(worker("two"))).isEqualTo(new LeasedSpan(0, 0, 2));
+        assertThat(take(worker("two"))).isEqualTo(new QueueLeasedRange(0, 0, 2));
     }
 
     @Test
@@ -246,24 +252,24 @@ final class QueueCoordinationTest {
         cluster.silent.add(storeBroker);
         cluster.pass(1_000);
 
-        CompletableFuture<List<Acquired>> waiting = fetch(worker("two"));
+        CompletableFuture<List<QueueAcquireResult>> waiting = fetch(worker("two"));
         cluster.pass(2_000);
 
         assertThat(waiting).isNotDone();
         cluster.silent.clear();
-        assertThat(cluster.await(waiting).getFirst().spans()).containsExactly(new LeasedSpan(1, 1, 1));
+        assertThat(cluster.await(waiting).getFirst().ranges()).containsExactly(new QueueLeasedRange(1, 1, 1));
     }
 
     @Test
     void aCallThatDoesNotWaitGetsTheRecordOfAQueueThatWasIdle() {
-        run(partition, new QueueCommand.Start());
+        run(partition, new QueueAdminCommand.Start());
         cluster.pass(5_000);
         produce("a");
 
-        List<Acquired> answer =
-                cluster.await(worker("one").acquire(new Demand(List.of(partition), 1, 1 << 20, true, 0)));
+        List<QueueAcquireResult> answer =
+                cluster.await(worker("one").acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 0)));
 
-        assertThat(answer.getFirst().spans()).containsExactly(new LeasedSpan(0, 0, 1));
+        assertThat(answer.getFirst().ranges()).containsExactly(new QueueLeasedRange(0, 0, 1));
     }
 
     @Test
@@ -276,12 +282,12 @@ final class QueueCoordinationTest {
         cluster.restartAll();
         status();
 
-        CompletableFuture<Settled> settled =
-                worker("one").settle(partition, List.of(new Settlement(0, 0, Settlement.Kind.ACCEPT)));
+        CompletableFuture<QueueSettleResult> settled =
+                worker("one").settle(partition, List.of(new QueueSettlement(0, 0, QueueSettlement.Kind.ACCEPT)));
         cluster.pass(500);
 
         assertThat(settled).isNotDone();
-        assertThat(cluster.await(settled)).isEqualTo(Settled.OK);
+        assertThat(cluster.await(settled)).isEqualTo(QueueSettleResult.OK);
     }
 
     @Test
@@ -291,11 +297,11 @@ final class QueueCoordinationTest {
         take(worker);
         cluster.silent.add(storeBroker);
 
-        assertThat(settle(worker, 0, Settlement.Kind.ACCEPT)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
-        assertThat(status().obstacle()).contains("the queue's state");
+        assertThat(settle(worker, 0, QueueSettlement.Kind.ACCEPT)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(status().blockedReason()).contains("the queue's state");
         cluster.silent.clear();
         cluster.pass(10_000);
-        assertThat(status().obstacle()).isEmpty();
+        assertThat(status().blockedReason()).isEmpty();
     }
 
     @Test
@@ -303,14 +309,14 @@ final class QueueCoordinationTest {
         set("share.auto.offset.reset", "latest");
         produce("before");
         assertThat(status().isStarted()).isFalse();
-        run(partition, new QueueCommand.Start());
+        run(partition, new QueueAdminCommand.Start());
         produce("after");
         cluster.metadata.carryOut(new MetadataCommand.AddPartitions("orders", 4, 0));
         cluster.restartAll();
         produce(new PartitionId(topic, 3), "added", 1);
 
         assertThat(take(worker("one")).first()).isEqualTo(1);
-        assertThat(run(new PartitionId(topic, 3), new QueueCommand.Start()).lag())
+        assertThat(run(new PartitionId(topic, 3), new QueueAdminCommand.Start()).lag())
                 .isEqualTo(1);
     }
 
@@ -328,14 +334,14 @@ final class QueueCoordinationTest {
     void aResetGoesBackAndADeletionLeavesNothing() {
         produce("a");
         QueueWorker worker = worker("one");
-        settle(worker, take(worker).first(), Settlement.Kind.ACCEPT);
+        settle(worker, take(worker).first(), QueueSettlement.Kind.ACCEPT);
 
-        run(partition, new QueueCommand.Reset(0));
-        assertThat(take(worker)).isEqualTo(new LeasedSpan(0, 0, 1));
+        run(partition, new QueueAdminCommand.Reset(0));
+        assertThat(take(worker)).isEqualTo(new QueueLeasedRange(0, 0, 1));
         assertThat(cluster.await(elsewhere().delete(QUEUE, Optional.empty())).topics())
                 .containsExactly("orders");
 
-        assertThat(settle(worker, 0, Settlement.Kind.ACCEPT)).isEqualTo(ErrorCode.LEASE_LOST);
+        assertThat(settle(worker, 0, QueueSettlement.Kind.ACCEPT)).isEqualTo(ErrorCode.LEASE_LOST);
         assertThat(status().isStarted()).isFalse();
         assertThat(cluster.await(elsewhere().topics(QUEUE)).topics()).isEmpty();
     }
@@ -345,8 +351,8 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         produce(partition, "a", 3, new RecordHeader("trace", bytes("t")));
         QueueWorker worker = worker("one");
-        settle(worker, take(worker).first(), Settlement.Kind.REJECT);
-        assertThat(status().obstacle()).contains("'dlq.billing' does not exist");
+        settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
+        assertThat(status().blockedReason()).contains("'dlq.billing' does not exist");
 
         // The letter is written, but the store does not learn that before the restart. The topic grows meanwhile.
         PartitionId letters = createDeadLetterTopic();
@@ -387,7 +393,7 @@ final class QueueCoordinationTest {
         produce(partition, "a", (1 << 20) - 100);
         QueueWorker worker = worker("one");
 
-        settle(worker, take(worker).first(), Settlement.Kind.REJECT);
+        settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
 
         assertThat(records(letters).getFirst().valueSizeBytes()).isEqualTo((1 << 20) - 100);
@@ -404,23 +410,23 @@ final class QueueCoordinationTest {
         produce(partition, builder, Compression.NONE);
         QueueWorker worker = worker("one");
 
-        settle(worker, take(worker).first(), Settlement.Kind.REJECT);
+        settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
 
         assertThat(cluster.replica(letters).view().highWatermark()).isZero();
         assertThat(status().dying()).isEqualTo(1);
-        assertThat(status().obstacle()).contains("offset 0", "'dlq.billing'", "max.message.bytes");
+        assertThat(status().blockedReason()).contains("offset 0", "'dlq.billing'", "max.message.bytes");
 
         produce("b");
-        settle(worker, take(worker).first(), Settlement.Kind.REJECT);
+        settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
         assertThat(records(letters)).extracting(DecodedRecord::key).containsExactly(bytes("b"));
-        assertThat(status().obstacle()).contains("offset 0");
+        assertThat(status().blockedReason()).contains("offset 0");
 
         set("errors.deadletterqueue.copy.record.enable", "false");
         cluster.pass(6_000);
         assertThat(records(letters)).hasSize(2);
-        assertThat(status().obstacle()).isEmpty();
+        assertThat(status().blockedReason()).isEmpty();
     }
 
     @Test
@@ -437,35 +443,37 @@ final class QueueCoordinationTest {
         }
         cluster.pass(2_000);
 
-        assertThat(settle(worker, 0, Settlement.Kind.REJECT)).isEqualTo(ErrorCode.NONE);
+        assertThat(settle(worker, 0, QueueSettlement.Kind.REJECT)).isEqualTo(ErrorCode.NONE);
         cluster.pass(2_000);
         assertThat(take(worker).first()).isEqualTo(2);
-        assertThat(settle(worker, 2, Settlement.Kind.ACCEPT)).isEqualTo(ErrorCode.NONE);
+        assertThat(settle(worker, 2, QueueSettlement.Kind.ACCEPT)).isEqualTo(ErrorCode.NONE);
         assertThat(status().dying()).isEqualTo(1);
-        assertThat(status().obstacle()).contains("dead letters cannot be written");
+        assertThat(status().blockedReason()).contains("dead letters cannot be written");
 
         cluster.members().forEach(member -> member.diskBudget().withhold(0));
         assertThat(take(worker).first()).isEqualTo(1);
         assertThat(records(letters)).hasSize(1);
-        assertThat(status().obstacle()).isEmpty();
+        assertThat(status().blockedReason()).isEmpty();
     }
 
     @Test
     void aRecreatedTopicStartsAtItsFirstRecordAndInheritsNothing() {
         set("share.auto.offset.reset", "latest");
-        run(partition, new QueueCommand.Start());
+        run(partition, new QueueAdminCommand.Start());
         produce("old");
         QueueWorker before = worker("one");
-        settle(before, take(before).first(), Settlement.Kind.RETRY);
+        settle(before, take(before).first(), QueueSettlement.Kind.RETRY);
 
         cluster.deleteTopic("orders");
         PartitionId recreated = new PartitionId(cluster.createTopic("orders", 3), partition.partition());
         produce(recreated, "new", 1);
-        QueueWorker after =
-                cluster.leaderOf(recreated).queues().open(QUEUE, "one", WorkerKind.NATIVE, QueueWorker.Listener.NONE);
+        QueueWorker after = cluster.leaderOf(recreated)
+                .queues()
+                .open(QUEUE, "one", QueueWorkerKind.NATIVE, QueueWorker.Listener.NONE);
 
-        List<Acquired> got = cluster.await(after.acquire(new Demand(List.of(recreated), 9, 1 << 20, true, 20_000)));
-        assertThat(got.getFirst().spans()).containsExactly(new LeasedSpan(0, 0, 1));
+        List<QueueAcquireResult> got =
+                cluster.await(after.acquire(new QueueAcquireRequest(List.of(recreated), 9, 1 << 20, true, 20_000)));
+        assertThat(got.getFirst().ranges()).containsExactly(new QueueLeasedRange(0, 0, 1));
     }
 
     @Test
@@ -476,16 +484,16 @@ final class QueueCoordinationTest {
         produce(partition, builder, Compression.GZIP);
         QueueWorker worker = worker("one");
         ByteBuffer shared = cluster.await(fetch(worker)).getFirst().batches().getFirst();
-        settle(worker, 0, Settlement.Kind.ACCEPT);
+        settle(worker, 0, QueueSettlement.Kind.ACCEPT);
 
         // From here on, only what was decoded before can tell the keys.
         byte[] damage = new byte[shared.remaining() - BatchHeader.SIZE_BYTES];
         shared.put(shared.position() + BatchHeader.SIZE_BYTES, damage);
         for (long offset = 1; offset < 1_000; offset++) {
-            Acquired got = cluster.await(fetch(worker)).getFirst();
+            QueueAcquireResult got = cluster.await(fetch(worker)).getFirst();
             assertThat(got.batches()).containsExactly(shared);
-            assertThat(got.spans()).containsExactly(new LeasedSpan(offset, offset, 1));
-            settle(worker, offset, Settlement.Kind.ACCEPT);
+            assertThat(got.ranges()).containsExactly(new QueueLeasedRange(offset, offset, 1));
+            settle(worker, offset, QueueSettlement.Kind.ACCEPT);
         }
     }
 
@@ -507,7 +515,7 @@ final class QueueCoordinationTest {
 
     private List<DecodedRecord> records(PartitionId id) throws IOException {
         List<DecodedRecord> records = new ArrayList<>();
-        for (ByteBuffer slice : ((LogRead.Batches) cluster.replica(id)
+        for (ByteBuffer slice : ((LogReadResult.Batches) cluster.replica(id)
                         .read(0, 1 << 20, cluster.replica(id).view().highWatermark()))
                 .slices()) {
             for (BatchReader batches = BatchReader.over(slice); batches.advance(); ) {
@@ -524,7 +532,7 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "orders");
 
         assertThat(cluster.await(fetch(worker("one"))).getFirst().message()).contains("its own dead letters");
-        for (QueueCommand addition : List.of(new QueueCommand.Start(), new QueueCommand.Reset(0))) {
+        for (QueueAdminCommand addition : List.of(new QueueAdminCommand.Start(), new QueueAdminCommand.Reset(0))) {
             assertThat(cluster.await(elsewhere().command(QUEUE, partition, addition))
                             .message())
                     .contains("its own dead-letter topic");
@@ -534,7 +542,7 @@ final class QueueCoordinationTest {
 
     @Test
     void theMetricsShowTheAgeOfTheOldestRecordWithoutAnyWorker() {
-        run(partition, new QueueCommand.Start());
+        run(partition, new QueueAdminCommand.Start());
         produce("a");
         cluster.pass(7_000);
 
@@ -565,7 +573,7 @@ final class QueueCoordinationTest {
 
     @Test
     void aNewLeaderHasMetricsAlthoughNobodyUsesTheQueue() {
-        run(partition, new QueueCommand.Start());
+        run(partition, new QueueAdminCommand.Start());
         produce("a");
 
         failOver();
@@ -582,12 +590,12 @@ final class QueueCoordinationTest {
         status();
         cluster.pass(3_000);
 
-        CompletableFuture<List<Acquired>> rival = fetch(worker("two"));
+        CompletableFuture<List<QueueAcquireResult>> rival = fetch(worker("two"));
         cluster.pass(900);
 
         assertThat(rival).isNotDone();
-        assertThat(cluster.await(worker("one").reclaim(partition, List.of(new OffsetSpan(0, 0)))))
-                .isEqualTo(Settled.OK);
+        assertThat(cluster.await(worker("one").reclaim(partition, List.of(new QueueOffsetRange(0, 0)))))
+                .isEqualTo(QueueSettleResult.OK);
     }
 
     @Test
@@ -597,7 +605,7 @@ final class QueueCoordinationTest {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         IntStream.range(0, 1_000).forEach(index -> builder.append(cluster.wallMs(), null, null, List.of(delay)));
         produce(partition, builder, Compression.NONE);
-        run(partition, new QueueCommand.Start());
+        run(partition, new QueueAdminCommand.Start());
 
         cluster.pass(350_000);
         assertThat(oldestSeconds()).isZero();

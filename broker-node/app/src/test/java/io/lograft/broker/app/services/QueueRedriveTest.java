@@ -4,14 +4,14 @@ import static io.lograft.broker.app.services.QueueBench.LETTERS;
 import static io.lograft.broker.app.services.QueueBench.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.LetterPlace;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.DeadLetterPosition;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.redrive.RedriveStep;
-import io.lograft.broker.queue.runtime.RedriveGroup;
-import io.lograft.broker.queue.runtime.RedriveSteps;
+import io.lograft.broker.queue.runtime.RedriveGroupOffsetStore;
+import io.lograft.broker.queue.runtime.RedriveStepExecutor;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
@@ -41,14 +41,14 @@ final class QueueRedriveTest {
     /** The offsets of the group billing.redrive. */
     private final Map<PartitionId, RedriveEvent.GroupOffset> committed = new HashMap<>();
 
-    private final RedriveGroup group = new RedriveGroup() {
+    private final RedriveGroupOffsetStore group = new RedriveGroupOffsetStore() {
         @Override
         public CompletableFuture<RedriveEvent> offsets(String queue) {
             return CompletableFuture.completedFuture(new RedriveEvent.Positions(Map.of(), Map.copyOf(committed)));
         }
 
         @Override
-        public CompletableFuture<RedriveEvent> commit(String queue, PartitionId partition, LetterPlace next) {
+        public CompletableFuture<RedriveEvent> commit(String queue, PartitionId partition, DeadLetterPosition next) {
             committed.put(partition, new RedriveEvent.GroupOffset(next.offset(), true));
             return CompletableFuture.completedFuture(new RedriveEvent.Stored());
         }
@@ -58,11 +58,11 @@ final class QueueRedriveTest {
         bench.set("errors.deadletterqueue.topic.name", LETTERS);
     }
 
-    private RedriveSteps steps() {
+    private RedriveStepExecutor steps() {
         return bench.queues().redriveSteps(QUEUE, () -> CompletableFuture.completedFuture(null), group);
     }
 
-    private CompletableFuture<RedriveOutcome> begin(RedriveSteps steps) {
+    private CompletableFuture<RedriveOutcome> begin(RedriveStepExecutor steps) {
         return bench.queues()
                 .redrive(QUEUE, cluster.metadata.image().topic(LETTERS).orElseThrow(), Optional.empty(), steps);
     }
@@ -77,11 +77,11 @@ final class QueueRedriveTest {
 
     private void kill(PartitionId partition, int count) {
         bench.produce(partition, Collections.nCopies(count, "bad"));
-        assertThat(bench.work(partition, Settlement.Kind.REJECT)).hasSize(count);
+        assertThat(bench.work(partition, QueueSettlement.Kind.REJECT)).hasSize(count);
     }
 
     private List<Long> accept(PartitionId partition) {
-        return bench.work(partition, Settlement.Kind.ACCEPT);
+        return bench.work(partition, QueueSettlement.Kind.ACCEPT);
     }
 
     @Test
@@ -92,7 +92,7 @@ final class QueueRedriveTest {
         assertThat(committed).containsEntry(letters, new RedriveEvent.GroupOffset(600, true));
 
         committed.clear();
-        bench.run(orders, new QueueCommand.Reset(600));
+        bench.run(orders, new QueueAdminCommand.Reset(600));
         cluster.restartAll();
         kill(orders, 1);
 
@@ -106,7 +106,7 @@ final class QueueRedriveTest {
         PartitionId refunds = bench.createTopic("refunds", Map.of());
         kill(orders, 200);
         kill(refunds, 100);
-        RedriveSteps real = steps();
+        RedriveStepExecutor real = steps();
         int[] left = {stepCount};
         CompletableFuture<RedriveOutcome> killed = begin(step -> real.run(step)
                 .thenCompose(
@@ -129,13 +129,13 @@ final class QueueRedriveTest {
     void anOfferThatComesLateRepeatsNothingEvenAfterAReset() {
         kill(orders, 3);
         CompletableFuture<Void> late = new CompletableFuture<>();
-        RedriveSteps real = steps();
+        RedriveStepExecutor real = steps();
         CompletableFuture<RedriveOutcome> slow = begin(
                 step -> step instanceof RedriveStep.Offer ? late.thenCompose(go -> real.run(step)) : real.run(step));
         cluster.pass(100);
         redrive();
         assertThat(accept(orders)).hasSize(3);
-        bench.run(orders, new QueueCommand.Reset(3));
+        bench.run(orders, new QueueAdminCommand.Reset(3));
 
         late.complete(null);
 
@@ -203,7 +203,7 @@ final class QueueRedriveTest {
         redrive();
         accept(orders);
         int epoch = cluster.metadata.image().partition(letters).orElseThrow().leaderEpoch();
-        assertThat(cluster.await(bench.queues().restoreRedrive(QUEUE, letters, new LetterPlace(epoch, 50)))
+        assertThat(cluster.await(bench.queues().restoreRedrive(QUEUE, letters, new DeadLetterPosition(epoch, 50)))
                         .message())
                 .isEmpty();
         bench.newEpoch(letters);
@@ -217,7 +217,7 @@ final class QueueRedriveTest {
         kill(orders, 2);
         redrive();
         assertThat(saved())
-                .filteredOn(start -> start.letterEpoch().isPresent())
+                .filteredOn(start -> start.deadLetterEpoch().isPresent())
                 .singleElement()
                 .satisfies(position -> {
                     assertThat(position.partition()).isEqualTo(letters);
@@ -237,7 +237,7 @@ final class QueueRedriveTest {
                 .toList();
     }
 
-    private CompletableFuture<RedriveOutcome> beginChosen(RedriveSteps steps, Long... offsets) {
+    private CompletableFuture<RedriveOutcome> beginChosen(RedriveStepExecutor steps, Long... offsets) {
         return bench.queues().redriveChosen(QUEUE, Map.of(letters, Set.of(offsets)), steps);
     }
 
@@ -254,7 +254,7 @@ final class QueueRedriveTest {
         assertThat(redriveChosen(3L, 400L, 599L)).isEqualTo(3);
         assertThat(accept(orders)).containsExactly(3L, 400L, 599L);
 
-        bench.run(orders, new QueueCommand.Reset(600));
+        bench.run(orders, new QueueAdminCommand.Reset(600));
         cluster.restartAll();
         assertThat(redriveChosen(2L, 3L)).isEqualTo(1);
         assertThat(accept(orders)).containsExactly(2L);
@@ -290,9 +290,9 @@ final class QueueRedriveTest {
     @Test
     void aChosenRedriveWhoseAnswerIsLostCanBeRepeated() {
         kill(orders, 3);
-        RedriveSteps real = steps();
+        RedriveStepExecutor real = steps();
         RedriveEvent lost = new RedriveEvent.Failed(ErrorCode.UNAVAILABLE, "lost");
-        RedriveSteps losing =
+        RedriveStepExecutor losing =
                 step -> real.run(step).thenApply(event -> step instanceof RedriveStep.OfferChosen ? lost : event);
         assertThat(cluster.await(beginChosen(losing, 1L)).failure()).isPresent();
         cluster.restartAll();

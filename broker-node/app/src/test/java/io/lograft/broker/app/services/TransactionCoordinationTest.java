@@ -1,7 +1,7 @@
 package io.lograft.broker.app.services;
 
-import static io.lograft.broker.participant.TransactionFlow.CLASSIC;
-import static io.lograft.broker.participant.TransactionFlow.V2;
+import static io.lograft.broker.participant.TransactionProtocolVersion.CLASSIC;
+import static io.lograft.broker.participant.TransactionProtocolVersion.V2;
 import static io.lograft.broker.participant.TransactionRequest.NO_CONNECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,22 +12,22 @@ import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.monitoring.TransactionBacklog;
-import io.lograft.broker.participant.Participant;
+import io.lograft.broker.monitoring.OpenTransactionMetrics;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionFlow;
-import io.lograft.broker.participant.TransactionOverview;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalIdOverview;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.FullDisks;
-import io.lograft.broker.service.ProduceIntake;
-import io.lograft.broker.service.offset.LeaderOffsets;
-import io.lograft.broker.service.offset.OffsetQuestion;
-import io.lograft.broker.transaction.TransactionEnding;
-import io.lograft.broker.transaction.service.TransactionCoordination;
-import io.lograft.broker.transport.Destination;
+import io.lograft.broker.service.ProduceBatchDispatcher;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.offset.OffsetLookupQuery;
+import io.lograft.broker.transaction.TransactionEndReason;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RestoreStep;
@@ -74,14 +74,14 @@ final class TransactionCoordinationTest {
     private final TransactionalCluster cluster = new TransactionalCluster();
     private final List<PartitionId> partitions = new ArrayList<>();
     private BrokerId coordinatorId;
-    private TransactionCoordination coordinator;
+    private TransactionCoordinatorService coordinator;
     private ProducerEpoch producer;
 
     private void start() {
         cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         TopicId topic = cluster.createTopic("orders", 6);
         IntStream.range(0, 6).forEach(number -> partitions.add(new PartitionId(topic, number)));
-        coordinatorId = ((Destination.Found) cluster.await(
+        coordinatorId = ((LeaderLookupResult.Found) cluster.await(
                         cluster.member(new BrokerId(1)).transactions().find(ID)))
                 .broker();
         cluster.await(cluster.topic(InternalTopic.OFFSETS).find(GROUP));
@@ -92,7 +92,7 @@ final class TransactionCoordinationTest {
 
     @Test
     void beforeTheUpgradeEverythingIsRefusedWithTheCommandThatHelps() {
-        TransactionCoordination any = cluster.member(new BrokerId(1)).transactions();
+        TransactionCoordinatorService any = cluster.member(new BrokerId(1)).transactions();
         ProducerEpoch some = new ProducerEpoch(1, (short) 0);
         assertThat(List.of(
                         any.find(ID),
@@ -113,7 +113,7 @@ final class TransactionCoordinationTest {
     @Test
     void aBrokerWithoutMetadataGivesACommitNoFinalRefusal() {
         TransactionalCluster.Member parts = cluster.members().iterator().next();
-        TransactionCoordination starting = new TransactionCoordination(
+        TransactionCoordinatorService starting = new TransactionCoordinatorService(
                 parts.coordinators(), parts.groups(), parts.registry(), CompletableFuture::new, ClusterImage::empty);
 
         assertThat(starting.end(ID, new ProducerEpoch(1, (short) 0), Outcome.COMMIT, V2, NO_CONNECTION)
@@ -124,12 +124,12 @@ final class TransactionCoordinationTest {
 
     @ParameterizedTest
     @EnumSource
-    void recordsAndOffsetsAreCommittedOrAbortedTogether(TransactionFlow flow) {
+    void recordsAndOffsetsAreCommittedOrAbortedTogether(TransactionProtocolVersion flow) {
         start();
         for (int round = 0; round < 3; round++) {
             if (flow == CLASSIC) {
-                List<Participant> all = new ArrayList<>(List.of(new Participant.Group(GROUP)));
-                partitions.forEach(id -> all.add(new Participant.Partition(id)));
+                List<TransactionParticipant> all = new ArrayList<>(List.of(new TransactionParticipant.Group(GROUP)));
+                partitions.forEach(id -> all.add(new TransactionParticipant.Partition(id)));
                 cluster.await(coordinator.add(ID, producer, all, NO_CONNECTION));
             }
             writeAll(flow == V2 ? 0 : round, flow);
@@ -161,12 +161,12 @@ final class TransactionCoordinationTest {
 
         assertThat(backlog())
                 .contains("_seconds 0.0\n", "\nlograft_open_transactions 0\n", "\nlograft_held_back_records 0\n");
-        assertThat(cluster.member(coordinatorId).coordinators().endedCount(TransactionEnding.TIMEOUT))
+        assertThat(cluster.member(coordinatorId).coordinators().endedCount(TransactionEndReason.TIMEOUT))
                 .isOne();
     }
 
     private String backlog() {
-        return cluster.await(TransactionBacklog.of(
+        return cluster.await(OpenTransactionMetrics.of(
                         cluster.member(coordinatorId).registry().all()))
                 .metrics(cluster.wallMs());
     }
@@ -208,7 +208,7 @@ final class TransactionCoordinationTest {
         granted(coordinator.end(ID, producer, Outcome.COMMIT, CLASSIC, 1));
         granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
         assertThat(stableOffsets()).as("one marker each").containsOnly(2L);
-        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_COMMIT);
+        assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_COMMIT);
         assertThat(granted(coordinator.init(ID, TIMEOUT_MS, Optional.empty())).epoch())
                 .isPositive();
     }
@@ -220,14 +220,14 @@ final class TransactionCoordinationTest {
         producer = granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
         writeAll(0, V2);
         PartitionId first = partitions.getFirst();
-        LeaderOffsets offsets = new LeaderOffsets(
+        LeaderOffsetLookup offsets = new LeaderOffsetLookup(
                 cluster.leaderOf(first).registry(),
                 new NothingElse(),
                 () -> CompletableFuture.completedFuture(null),
                 Runnable::run);
 
-        assertThat(cluster.await(offsets.find(
-                        new OffsetQuestion(first, -1, new OffsetQuestion.Position.AgeOf(1), Isolation.COMMITTED))))
+        assertThat(cluster.await(offsets.find(new OffsetLookupQuery(
+                        first, -1, new OffsetLookupQuery.Position.AgeOf(1), Isolation.COMMITTED))))
                 .hasFieldOrPropertyWithValue("offset", 2L)
                 .hasFieldOrPropertyWithValue("timestampMs", -1L)
                 .hasFieldOrPropertyWithValue("ageMs", 0L);
@@ -241,7 +241,7 @@ final class TransactionCoordinationTest {
         // No replica of the new topic runs, so a marker for it would stay owed.
         cluster.metadata.topic("orders", 6);
         granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
-        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_COMMIT);
+        assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_COMMIT);
     }
 
     @ParameterizedTest
@@ -269,7 +269,7 @@ final class TransactionCoordinationTest {
                 .hasFieldOrPropertyWithValue("code", ErrorCode.TRANSACTION_ABORTED);
 
         cluster.pass(1_000);
-        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+        assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_ABORT);
         assertThat(stableOffsets()).containsOnly(2L);
         GroupReply offsets = cluster.await(
                 groupLeader().groups().handle(new GroupRequest.FetchOffsets(GROUP), new CompletableFuture<>()));
@@ -307,11 +307,11 @@ final class TransactionCoordinationTest {
         PartitionId first = partitions.getFirst();
         cluster.pass(TIMEOUT_MS - 1_000);
         assertThat(cluster.await(cluster.leaderOf(first).transactions().openTransactions(first)))
-                .extracting(TransactionCoordination.OpenInPartition::transactionalId)
+                .extracting(TransactionCoordinatorService.OpenInPartition::transactionalId)
                 .containsExactly(Optional.of(ID));
         cluster.pass(1_000);
         assertThat(stableOffsets()).containsOnly(2L);
-        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+        assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_ABORT);
     }
 
     @Test
@@ -340,7 +340,7 @@ final class TransactionCoordinationTest {
         assertThat(cluster.await(cluster.leaderOf(first).transactions().abortAt(first, producer)))
                 .isEqualTo(new TransactionReply.Written());
         assertThat(stableOffsets()).containsOnly(2L);
-        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+        assertThat(state()).isEqualTo(TransactionalIdOverview.State.COMPLETE_ABORT);
     }
 
     @Test
@@ -354,7 +354,7 @@ final class TransactionCoordinationTest {
                 .isEqualTo(ErrorCode.DISK_FULL);
         granted(coordinator.end(ID, producer, Outcome.ABORT, V2, NO_CONNECTION));
         assertThat(stableOffsets()).containsOnly(2L);
-        assertThat(state()).as("the group has its marker too").isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+        assertThat(state()).as("the group has its marker too").isEqualTo(TransactionalIdOverview.State.COMPLETE_ABORT);
     }
 
     @Test
@@ -379,7 +379,7 @@ final class TransactionCoordinationTest {
     void batchesThatDoNotFitTheirTransactionalIdAreRefused() {
         start();
         PartitionId first = partitions.getFirst();
-        UnaryOperator<ProduceIntake.Batch> own = sent -> sent.inTransaction(ID, V2);
+        UnaryOperator<ProduceBatchDispatcher.Batch> own = sent -> sent.inTransaction(ID, V2);
         ProducerEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
         ProducerEpoch named = new ProducerEpoch(NamedProducerId.of(ID), (short) 0);
         assertThat(List.of(
@@ -399,9 +399,10 @@ final class TransactionCoordinationTest {
     @Test
     void aGroupThatCouldNeverTakeItsMarkerIsNotAdded() {
         start();
-        assertThat(cluster.await(coordinator.add(ID, producer, List.of(new Participant.Group("")), NO_CONNECTION)))
+        assertThat(cluster.await(
+                        coordinator.add(ID, producer, List.of(new TransactionParticipant.Group("")), NO_CONNECTION)))
                 .hasFieldOrPropertyWithValue("code", ErrorCode.INVALID_GROUP_ID);
-        assertThat(state()).isEqualTo(TransactionOverview.State.EMPTY);
+        assertThat(state()).isEqualTo(TransactionalIdOverview.State.EMPTY);
     }
 
     @Test
@@ -422,7 +423,7 @@ final class TransactionCoordinationTest {
                 .withMessageContaining("malformed");
     }
 
-    private void writeAll(int sequence, TransactionFlow flow) {
+    private void writeAll(int sequence, TransactionProtocolVersion flow) {
         List<CompletableFuture<ErrorCode>> writes = partitions.stream()
                 .map(id -> write(id, batch(producer, sequence, true), sent -> sent.inTransaction(ID, flow)))
                 .toList();
@@ -430,12 +431,12 @@ final class TransactionCoordinationTest {
     }
 
     private CompletableFuture<ErrorCode> write(
-            PartitionId id, ByteBuffer bytes, UnaryOperator<ProduceIntake.Batch> request) {
+            PartitionId id, ByteBuffer bytes, UnaryOperator<ProduceBatchDispatcher.Batch> request) {
         CompletableFuture<ErrorCode> code = new CompletableFuture<>();
         cluster.leaderOf(id)
                 .intake()
                 .accept(
-                        request.apply(new ProduceIntake.Batch(
+                        request.apply(new ProduceBatchDispatcher.Batch(
                                 id, bytes, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty())),
                         (outcome, timeMs) -> code.complete(
                                 outcome instanceof ProduceOutcome.Refused refused ? refused.code() : ErrorCode.NONE));
@@ -453,7 +454,7 @@ final class TransactionCoordinationTest {
                 .withFlags(isTransactional ? BatchHeader.TRANSACTIONAL_ATTRIBUTE : 0)));
     }
 
-    private GroupReply commitOffset(long offset, TransactionFlow flow) {
+    private GroupReply commitOffset(long offset, TransactionProtocolVersion flow) {
         GroupRequest.CommitOffsets commit = new GroupRequest.CommitOffsets(
                 GROUP,
                 GroupRequest.MemberRef.OUTSIDER,
@@ -463,7 +464,7 @@ final class TransactionCoordinationTest {
 
     private TransactionalCluster.Member groupLeader() {
         return cluster.member(
-                ((Destination.Found) cluster.topic(InternalTopic.OFFSETS).locate(GROUP)).broker());
+                ((LeaderLookupResult.Found) cluster.topic(InternalTopic.OFFSETS).locate(GROUP)).broker());
     }
 
     private List<Long> stableOffsets() {
@@ -472,7 +473,7 @@ final class TransactionCoordinationTest {
                 .toList();
     }
 
-    private TransactionOverview.State state() {
+    private TransactionalIdOverview.State state() {
         return ((TransactionReply.Described) cluster.await(coordinator.describe(ID)))
                 .transaction()
                 .state();

@@ -11,8 +11,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.lograft.broker.api.ClusterFixture;
-import io.lograft.broker.app.member.ImageFacts;
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.app.member.MetadataImageLookup;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -20,9 +20,9 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
-import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.host.BareHost;
-import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
@@ -30,36 +30,36 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.runtime.QueueLeaders;
-import io.lograft.broker.queue.runtime.QueueSettings;
-import io.lograft.broker.queue.service.DeadLetterTopics;
-import io.lograft.broker.queue.service.QueueNames;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
+import io.lograft.broker.queue.runtime.QueueSettingsResolver;
+import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
+import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.TopicChanges;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadJudge;
-import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.TransactionSettings;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-import io.lograft.broker.transaction.service.TransactionCoordination;
-import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
@@ -125,14 +125,14 @@ final class TransactionalCluster implements Clock {
     /** One broker. */
     record Member(
             FaultyFileStore disk,
-            ReplicaHost host,
+            DirectoryReplicaHost host,
             PartitionRegistry registry,
             DiskBudget diskBudget,
-            GroupCoordinators groups,
-            TransactionCoordinators coordinators,
-            TransactionCoordination transactions,
-            ProduceIntake intake,
-            QueueLeaders queues) {}
+            GroupCoordinatorRuntime groups,
+            TransactionCoordinatorRuntime coordinators,
+            TransactionCoordinatorService transactions,
+            ProduceBatchDispatcher intake,
+            BrokerQueueService queues) {}
 
     TransactionalCluster() {
         for (int id = 1; id <= 3; id++) {
@@ -154,29 +154,29 @@ final class TransactionalCluster implements Clock {
 
     private Member start(BrokerId self, FaultyFileStore disk) {
         PartitionRegistry registry = new PartitionRegistry();
-        CoordinatorPort port = new CoordinatorPort();
+        TransactionCoordinatorPort port = new TransactionCoordinatorPort();
         DiskBudget diskBudget = new DiskBudget();
-        GroupCoordinators groups = new GroupCoordinators(
+        GroupCoordinatorRuntime groups = new GroupCoordinatorRuntime(
                 loops,
                 () -> true,
                 metadata::image,
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> new ClassicGroup(groupId),
                 (reader, topic) -> true,
-                GroupBudget.unlimited());
+                GroupCoordinatorMemoryBudget.unlimited());
         registry.watch(groups);
-        TransactionCoordinators coordinators = TransactionCoordinators.attach(
-                new TransactionCoordinators.Cluster(
+        TransactionCoordinatorRuntime coordinators = TransactionCoordinatorRuntime.attach(
+                new TransactionCoordinatorRuntime.Cluster(
                         self,
                         metadata::image,
                         () -> CompletableFuture.completedFuture(null),
                         broker -> Optional.of(new Link(broker)),
                         topic(InternalTopic.TRANSACTIONS),
                         topic(InternalTopic.OFFSETS)),
-                new TransactionCoordinators.Local(registry, port, groups, loops, () -> true),
+                new TransactionCoordinatorRuntime.Local(registry, port, groups, loops, () -> true),
                 TransactionSettings.DEFAULT);
         PeerChannels noPeers = new PeerChannels(null, broker -> Optional.empty());
-        Ports ports = new Ports(
+        ReplicaDependencies dependencies = new ReplicaDependencies(
                 new ReplicationServer(() -> "cluster", registry),
                 new LeaderConnections(loop, noPeers, registry, ReplicateRequest.Hello::getDefaultInstance),
                 new UnansweredProposals(reason -> {
@@ -189,10 +189,11 @@ final class TransactionalCluster implements Clock {
                 diskBudget,
                 BrokerMetrics.NONE,
                 port);
-        ReplicaHost host = new ReplicaHost(directory(disk), BareHost.setup(loops, loop), registry, ports);
+        DirectoryReplicaHost host =
+                new DirectoryReplicaHost(directory(disk), BareHost.setup(loops, loop), registry, dependencies);
         await(host.recover(LogConfig.DEFAULTS));
-        Leaderships none =
-                partition -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.empty(), -1);
+        PartitionLeaderLookup none = partition ->
+                new PartitionLeaderLookup.NotLeaderError(ErrorCode.NOT_LEADER, "elsewhere", Optional.empty(), -1);
         return new Member(
                 disk,
                 host,
@@ -200,50 +201,52 @@ final class TransactionalCluster implements Clock {
                 diskBudget,
                 groups,
                 coordinators,
-                new TransactionCoordination(
+                new TransactionCoordinatorService(
                         coordinators,
                         groups,
                         registry,
                         () -> CompletableFuture.completedFuture(++lastProducerId),
                         metadata::image),
-                new ProduceIntake(new ProduceIntake.Environment(registry, none, loops), 0, () -> {}),
+                new ProduceBatchDispatcher(new ProduceBatchDispatcher.Environment(registry, none, loops), 0, () -> {}),
                 queues(self, registry));
     }
 
-    private QueueLeaders queues(BrokerId self, PartitionRegistry registry) {
-        Leaderships facts = new ImageFacts(metadata::image);
-        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        LeaderOffsets offsets = new LeaderOffsets(registry, facts, barrier, loop);
-        return QueueLeaders.attach(
-                new QueueLeaders.Cluster(
+    private BrokerQueueService queues(BrokerId self, PartitionRegistry registry) {
+        PartitionLeaderLookup facts = new MetadataImageLookup(metadata::image);
+        FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        LeaderOffsetLookup offsets = new LeaderOffsetLookup(registry, facts, barrier, loop);
+        return BrokerQueueService.attach(
+                new BrokerQueueService.Cluster(
                         self,
                         metadata::image,
                         broker -> Optional.of(new Link(broker)),
                         topic(InternalTopic.QUEUES),
-                        new QueueNames(
-                                queue -> new Destination.Found(queueCoordinator == null ? self : queueCoordinator),
+                        new QueueExistenceChecker(
+                                queue -> new LeaderLookupResult.Found(
+                                        queueCoordinator == null ? self : queueCoordinator),
                                 queue -> CompletableFuture.completedFuture(queueAbsence)),
                         (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
-                new QueueLeaders.Local(
-                        new ProduceIntake.Environment(registry, facts, loops),
+                new BrokerQueueService.Local(
+                        new ProduceBatchDispatcher.Environment(registry, facts, loops),
                         new PartitionReader(
                                 registry,
                                 facts,
-                                new ReadJudge(facts, barrier),
+                                new FetchOffsetValidator(facts, barrier),
                                 offsets,
-                                ReadSource.LOCAL,
+                                FetchBatchSource.LOCAL,
                                 ReadBuffers.unpooled()),
                         offsets,
                         loops,
                         64 << 20),
-                new QueueSettings(setting -> Optional.empty(), (identity, topic) -> mayRead.test(identity, topic)));
+                new QueueSettingsResolver(
+                        setting -> Optional.empty(), (identity, topic) -> mayRead.test(identity, topic)));
     }
 
-    DeadLetterTopics deadLetterTopics() {
-        return new DeadLetterTopics(
+    DeadLetterTopicProvisioner deadLetterTopics() {
+        return new DeadLetterTopicProvisioner(
                 metadata::image,
                 new SettingSources(new BrokerId(1), Map.of()),
-                new TopicChanges(metadata, new TopicDefaults(1, 1, 1, FlushMode.COMMIT), metadata::image));
+                new TopicAdminService(metadata, new TopicDefaults(1, 1, 1, FlushMode.COMMIT), metadata::image));
     }
 
     private static LogDirectory directory(FaultyFileStore disk) {

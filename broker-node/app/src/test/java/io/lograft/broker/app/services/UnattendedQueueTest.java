@@ -2,11 +2,11 @@ package io.lograft.broker.app.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.runtime.QueueMetrics;
-import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.PartitionId;
@@ -28,14 +28,14 @@ final class UnattendedQueueTest {
 
     UnattendedQueueTest() {
         bench.set("errors.deadletterqueue.topic.name", QueueBench.LETTERS);
-        bench.run(jobs, new QueueCommand.Start());
+        bench.run(jobs, new QueueAdminCommand.Start());
     }
 
     private PartitionId createLetters() {
         return bench.createTopic(QueueBench.LETTERS, Map.of("errors.deadletterqueue.group.enable", "true"));
     }
 
-    private ReadView view(PartitionId partition) {
+    private ReplicaReadView view(PartitionId partition) {
         return bench.cluster.replica(partition).view();
     }
 
@@ -51,7 +51,7 @@ final class UnattendedQueueTest {
         PartitionId unread = bench.createTopic("unread", SHORT);
         PartitionId added = addPartition();
         List.of(jobs, unread, added).forEach(partition -> bench.produce(partition, List.of("a")));
-        bench.work(jobs, Settlement.Kind.ACCEPT);
+        bench.work(jobs, QueueSettlement.Kind.ACCEPT);
         bench.produce(jobs, Collections.nCopies(3_000, "b"));
         bench.newEpoch(jobs);
 
@@ -61,7 +61,7 @@ final class UnattendedQueueTest {
         assertThat(List.of(jobs, unread, added))
                 .extracting(id -> view(id).logStartOffset())
                 .containsExactly(3_001L, 1L, 1L);
-        assertThat(bench.run(jobs, new QueueCommand.Describe()).expired()).isZero();
+        assertThat(bench.run(jobs, new QueueAdminCommand.Describe()).expired()).isZero();
     }
 
     @Test
@@ -71,7 +71,7 @@ final class UnattendedQueueTest {
         assertThat(view(jobs).logStartOffset()).isZero();
 
         bench.cluster.pass(300_000);
-        assertThat(bench.run(jobs, new QueueCommand.Describe()).expired()).isEqualTo(1);
+        assertThat(bench.run(jobs, new QueueAdminCommand.Describe()).expired()).isEqualTo(1);
     }
 
     @Test
@@ -80,7 +80,7 @@ final class UnattendedQueueTest {
         bench.set("errors.deadletterqueue.expired.enable", "false");
         bench.produce(jobs, List.of("a"));
         bench.cluster.pass(EXPIRED_MS);
-        assertThat(bench.run(jobs, new QueueCommand.Describe()).expired()).isEqualTo(1);
+        assertThat(bench.run(jobs, new QueueAdminCommand.Describe()).expired()).isEqualTo(1);
     }
 
     private List<QueueStatus> metrics(PartitionId id) {
@@ -97,7 +97,7 @@ final class UnattendedQueueTest {
             assertThat(status.lag()).isEqualTo(2);
             assertThat(status.oldestAgeMs()).isBetween(7_000L, 8_000L);
         });
-        assertThat(bench.run(id, new QueueCommand.Describe()).lag()).isEqualTo(2);
+        assertThat(bench.run(id, new QueueAdminCommand.Describe()).lag()).isEqualTo(2);
     }
 
     @Test
@@ -106,7 +106,7 @@ final class UnattendedQueueTest {
         bench.cluster.pass(10_000);
         PartitionId added = addPartition();
         assertCountsWithoutAWorker(added);
-        assertThat(bench.work(added, Settlement.Kind.ACCEPT)).containsExactly(0L, 1L);
+        assertThat(bench.work(added, QueueSettlement.Kind.ACCEPT)).containsExactly(0L, 1L);
 
         bench.cluster.deleteTopic("jobs");
         PartitionId recreated = bench.createTopic("jobs", Map.of());

@@ -3,8 +3,8 @@ package io.lograft.broker.balance.runtime;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BrokerReport;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.List;
@@ -27,7 +27,7 @@ public interface BalancerPort {
     CompletableFuture<BrokerReport> report(BrokerId broker);
 
     /** Commits a command, and fails in no other way than by a refusal. */
-    CompletableFuture<CommandReply> submit(MetadataCommand command);
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command);
 
     /** Completes once the broker has begun the move. */
     CompletableFuture<?> moveToDisk(BalanceEffect.MoveToDisk move);

@@ -6,9 +6,9 @@ import io.lograft.broker.balance.BalanceStatus;
 import io.lograft.broker.balance.Balancer;
 import io.lograft.broker.balance.BrokerReport;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * and carries out the effects. Owned by: balancer loop, but for the public methods, which any thread may call.
  */
 public final class BalancerRuntime {
-    static final long LOOK_MS = 1_000;
+    static final long TICK_MS = 1_000;
     static final long IDLE_PAUSE_MS = 10_000;
 
     /** A broker that has not reported by then is planned with its last report, or without one. */
@@ -50,7 +50,7 @@ public final class BalancerRuntime {
     private Balancer balancer;
 
     private ClusterImage planned = ClusterImage.empty();
-    private List<CompletableFuture<BalanceStatus>> askers = new ArrayList<>();
+    private List<CompletableFuture<BalanceStatus>> statusRequests = new ArrayList<>();
     private long plannedMs;
     private long earliestMs;
     private boolean hadEffects;
@@ -63,7 +63,7 @@ public final class BalancerRuntime {
     }
 
     public void start() {
-        loop.execute(() -> loop.scheduleEvery(LOOK_MS, this::look));
+        loop.execute(() -> loop.scheduleEvery(TICK_MS, this::tick));
     }
 
     /** The outcome of the last round; empty unless this broker is the controller. */
@@ -73,38 +73,38 @@ public final class BalancerRuntime {
 
     /** The outcome of a round that has seen the present brokers and settings. Fails unless this is the controller. */
     public CompletableFuture<BalanceStatus> status() {
-        CompletableFuture<BalanceStatus> answer = new CompletableFuture<>();
+        CompletableFuture<BalanceStatus> result = new CompletableFuture<>();
         loop.execute(() -> {
             if (status.isPresent()
                     && !isInRound
                     && port.view()
                             .filter(view -> view.image().index() == planned.index())
                             .isPresent()) {
-                answer.complete(status.get());
+                result.complete(status.get());
             } else {
-                askers.add(answer);
-                look();
+                statusRequests.add(result);
+                tick();
             }
         });
-        return answer;
+        return result;
     }
 
     /** Plans an operator's rebalance from new reports. Fails unless this is the controller. */
     public CompletableFuture<List<PlannedMove>> planRebalance(long throttleBytesPerSecond) {
-        CompletableFuture<List<PlannedMove>> answer = new CompletableFuture<>();
+        CompletableFuture<List<PlannedMove>> result = new CompletableFuture<>();
         loop.execute(() -> afterReports(view -> view.ifPresentOrElse(
-                now -> answer.complete(balancer.rebalance(
+                now -> result.complete(balancer.rebalance(
                         now.image(),
                         port.settings(now.image()),
                         throttleBytesPerSecond,
                         loop.clock().wallMs())),
-                () -> answer.completeExceptionally(notController()))));
-        return answer;
+                () -> result.completeExceptionally(notController()))));
+        return result;
     }
 
     /** Starts these moves. The reply is the first refusal, if there is any. */
-    public CompletableFuture<CommandReply> begin(List<PlannedMove> moves) {
-        CompletableFuture<CommandReply> all = CompletableFuture.completedFuture(CommandReply.OK);
+    public CompletableFuture<MetadataCommandReply> begin(List<PlannedMove> moves) {
+        CompletableFuture<MetadataCommandReply> all = CompletableFuture.completedFuture(MetadataCommandReply.OK);
         for (MetadataCommand command : Balancer.commands(moves)) {
             all = all.thenCompose(
                     before -> port.submit(command).thenApply(reply -> before.isOk() ? firstRefusal(reply) : before));
@@ -112,13 +112,13 @@ public final class BalancerRuntime {
         return all;
     }
 
-    private void look() {
-        Optional<BalancerPort.View> view = follow();
+    private void tick() {
+        Optional<BalancerPort.View> view = refreshView();
         long nowMs = loop.clock().nowMs();
         if (view.isEmpty() || isInRound || nowMs < earliestMs) {
             return;
         }
-        if (!askers.isEmpty() || isDue(view.get().image(), nowMs)) {
+        if (!statusRequests.isEmpty() || isDue(view.get().image(), nowMs)) {
             isInRound = true;
             afterReports(this::decide);
         }
@@ -127,12 +127,12 @@ public final class BalancerRuntime {
     /**
      * Returns the current view, and creates or drops the balancer as this broker gains or loses the controller role.
      */
-    private Optional<BalancerPort.View> follow() {
+    private Optional<BalancerPort.View> refreshView() {
         Optional<BalancerPort.View> view = port.view();
         if (view.isEmpty()) {
             balancer = null;
             status = Optional.empty();
-            takeAskers().forEach(asker -> asker.completeExceptionally(notController()));
+            takeStatusRequests().forEach(request -> request.completeExceptionally(notController()));
         } else if (balancer == null) {
             balancer = new Balancer(loop.clock().wallMs());
         }
@@ -148,7 +148,7 @@ public final class BalancerRuntime {
         return hadEffects
                 || nowMs >= plannedMs + Math.min(IDLE_PAUSE_MS, settings.deadAfterMs() / ROUNDS_UNTIL_DEAD_MIN)
                 || !image.brokers().equals(planned.brokers())
-                || status.map(last -> last.underWay().findAny().isPresent()
+                || status.map(last -> last.inProgress().findAny().isPresent()
                                 || !last.settings().equals(settings))
                         .orElse(true);
     }
@@ -158,7 +158,9 @@ public final class BalancerRuntime {
      * which cannot report.
      */
     private void afterReports(Consumer<Optional<BalancerPort.View>> next) {
-        CompletableFuture<?>[] reports = follow().filter(view -> view.image().supports(Feature.HEALING)).stream()
+        CompletableFuture<?>[] reports = refreshView()
+                .filter(view -> view.image().supports(Feature.HEALING))
+                .stream()
                 .flatMap(view -> view.image().replicaBrokers().stream())
                 .filter(BrokerImage::isLive)
                 .map(broker -> port.report(broker.id())
@@ -168,7 +170,7 @@ public final class BalancerRuntime {
         EventLoop.Timer timer = loop.schedule(REPORT_MS_MAX, () -> enough.complete(null));
         var unused = enough.whenComplete((done, failure) -> loop.execute(() -> {
             timer.cancel();
-            next.accept(follow());
+            next.accept(refreshView());
         }));
     }
 
@@ -196,14 +198,14 @@ public final class BalancerRuntime {
         plannedMs = loop.clock().nowMs();
         earliestMs = plannedMs + Math.min(IDLE_PAUSE_MS, PAUSE_FACTOR * (plannedMs - startMs));
         hadEffects = !round.effects().isEmpty();
-        List<CompletableFuture<BalanceStatus>> answered = takeAskers();
+        List<CompletableFuture<BalanceStatus>> requests = takeStatusRequests();
         // The next round must see the outcome of this one's commands, or it would plan the same moves again.
         var unused = CompletableFuture.allOf(
                         round.effects().stream().map(this::execute).toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> loop.execute(() -> {
                     isInRound = false;
                     status = Optional.of(round.status()).filter(last -> balancer != null);
-                    answered.forEach(asker -> asker.complete(round.status()));
+                    requests.forEach(request -> request.complete(round.status()));
                 }));
     }
 
@@ -255,7 +257,7 @@ public final class BalancerRuntime {
         });
     }
 
-    private static void log(MetadataCommand command, CommandReply reply) {
+    private static void log(MetadataCommand command, MetadataCommandReply reply) {
         if (!reply.isOk()) {
             LOG.info("a step of healing is planned again, because it was refused: {}", reply.message());
         } else if (command instanceof MetadataCommand.MoveReplicas move) {
@@ -272,18 +274,18 @@ public final class BalancerRuntime {
         }
     }
 
-    private static CommandReply firstRefusal(CommandReply reply) {
-        return reply.result() instanceof CommandReply.Parts parts
+    private static MetadataCommandReply firstRefusal(MetadataCommandReply reply) {
+        return reply.result() instanceof MetadataCommandReply.Parts parts
                 ? parts.replies().stream()
                         .filter(part -> !part.isOk())
                         .findFirst()
-                        .orElse(CommandReply.OK)
+                        .orElse(MetadataCommandReply.OK)
                 : reply;
     }
 
-    private List<CompletableFuture<BalanceStatus>> takeAskers() {
-        List<CompletableFuture<BalanceStatus>> taken = askers;
-        askers = new ArrayList<>();
+    private List<CompletableFuture<BalanceStatus>> takeStatusRequests() {
+        List<CompletableFuture<BalanceStatus>> taken = statusRequests;
+        statusRequests = new ArrayList<>();
         return taken;
     }
 

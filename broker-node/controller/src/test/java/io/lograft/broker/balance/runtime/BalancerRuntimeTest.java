@@ -9,13 +9,13 @@ import io.lograft.broker.balance.BrokerReport;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicId;
@@ -70,7 +70,7 @@ final class BalancerRuntimeTest implements BalancerPort {
     void healingBeginsThoughNoBrokerEverAnswersAndTheDeadOneIsNotAsked() {
         form(MetadataVersion.LATEST);
         run(20_000);
-        assertThat(runtime.lastStatus().orElseThrow().underWay()).hasSize(3);
+        assertThat(runtime.lastStatus().orElseThrow().inProgress()).hasSize(3);
         assertThat(commands)
                 .filteredOn(MetadataCommand.MoveReplicas.class::isInstance)
                 .hasSize(1);
@@ -104,8 +104,8 @@ final class BalancerRuntimeTest implements BalancerPort {
         }
     }
 
-    private CommandReply apply(MetadataCommand command) {
-        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+    private MetadataCommandReply apply(MetadataCommand command) {
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
         image = image.apply(image.index() + 1, decision.records());
         return decision.reply();
     }
@@ -128,7 +128,7 @@ final class BalancerRuntimeTest implements BalancerPort {
     }
 
     @Override
-    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         commands.add(command);
         return CompletableFuture.completedFuture(apply(command));
     }

@@ -25,15 +25,15 @@ public final class UniformAssignor implements CoordinatorAssignor {
 
     @Override
     public SortedMap<String, SortedSet<PartitionId>> assign(AssignorInput input) {
-        Loads loads = new Loads(input);
+        AssignorMemberLoads loads = new AssignorMemberLoads(input);
         assignUnowned(input, loads);
-        new LoadBalance(loads).run();
+        new UniformAssignmentBalancer(loads).run();
         SortedMap<String, SortedSet<PartitionId>> assigned = new TreeMap<>();
         loads.all().forEach(load -> assigned.put(load.id, load.partitions()));
         return assigned;
     }
 
-    private static void assignUnowned(AssignorInput input, Loads loads) {
+    private static void assignUnowned(AssignorInput input, AssignorMemberLoads loads) {
         SortedSet<PartitionId> held = new TreeSet<>();
         loads.all().forEach(load -> held.addAll(load.partitions()));
         List<TopicId> fewReadersFirst = input.partitionCounts().keySet().stream()
@@ -42,7 +42,7 @@ public final class UniformAssignor implements CoordinatorAssignor {
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
         for (TopicId topic : fewReadersFirst) {
-            List<Loads.Load> readers = loads.readers(topic);
+            List<AssignorMemberLoads.Load> readers = loads.readers(topic);
             for (int i = 0; !readers.isEmpty() && i < input.partitionCounts().get(topic); i++) {
                 PartitionId partition = new PartitionId(topic, i);
                 if (!held.contains(partition)) {
@@ -52,9 +52,9 @@ public final class UniformAssignor implements CoordinatorAssignor {
         }
     }
 
-    private static Loads.Load loadOfFewest(List<Loads.Load> readers) {
-        Loads.Load fewest = readers.getFirst();
-        for (Loads.Load reader : readers) {
+    private static AssignorMemberLoads.Load loadOfFewest(List<AssignorMemberLoads.Load> readers) {
+        AssignorMemberLoads.Load fewest = readers.getFirst();
+        for (AssignorMemberLoads.Load reader : readers) {
             if (reader.size() < fewest.size()) {
                 fewest = reader;
             }

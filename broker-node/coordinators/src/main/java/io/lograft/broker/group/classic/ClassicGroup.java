@@ -1,7 +1,6 @@
 package io.lograft.broker.group.classic;
 
-import io.lograft.broker.group.ClassicJoins;
-import io.lograft.broker.group.ConsumerBytes;
+import io.lograft.broker.group.ConsumerProtocolCodec;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupKind;
@@ -12,6 +11,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.JoinGroupValidator;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.TopicId;
@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /**
  * A group of the classic protocol, in which the leading member assigns partitions. Subscriptions and assignments are
- * opaque bytes here. {@link Rebalance} has the state table.
+ * opaque bytes here. {@link ClassicRebalanceStateMachine} has the state table.
  *
  * <p>A generation is persisted only when its leader has assigned. A new coordinator loads the last one, and gives each
  * member a full session timeout to make contact. A member of a later, unassigned generation gets an illegal-generation
@@ -32,23 +32,23 @@ import java.util.Optional;
 public final class ClassicGroup implements Group {
     private final String groupId;
     private final ClassicMembers members;
-    private final Rebalance rebalance;
+    private final ClassicRebalanceStateMachine rebalance;
     private final GenerationCheck generationCheck;
-    private final JoinHandler joinHandler;
-    private final SyncHandler syncHandler;
+    private final JoinGroupHandler joinHandler;
+    private final SyncGroupHandler syncHandler;
     private final ClassicHeartbeatHandler heartbeatHandler;
-    private final LeaveHandler leaveHandler;
+    private final LeaveGroupHandler leaveHandler;
 
     /** Creates an empty group. */
     public ClassicGroup(String groupId) {
         this.groupId = groupId;
         this.members = new ClassicMembers(groupId);
-        this.rebalance = new Rebalance(groupId, members);
+        this.rebalance = new ClassicRebalanceStateMachine(groupId, members);
         this.generationCheck = new GenerationCheck(groupId, members, rebalance);
-        this.joinHandler = new JoinHandler(members, rebalance);
-        this.syncHandler = new SyncHandler(members, rebalance, generationCheck);
+        this.joinHandler = new JoinGroupHandler(members, rebalance);
+        this.syncHandler = new SyncGroupHandler(members, rebalance, generationCheck);
         this.heartbeatHandler = new ClassicHeartbeatHandler(members, rebalance, generationCheck);
-        this.leaveHandler = new LeaveHandler(members, rebalance);
+        this.leaveHandler = new LeaveGroupHandler(members, rebalance);
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class ClassicGroup implements Group {
             member.loseConnection(context);
             if (isLost) {
                 members.remove(member);
-                rebalance.membersGone(context);
+                rebalance.membersRemoved(context);
             }
         });
     }
@@ -113,8 +113,8 @@ public final class ClassicGroup implements Group {
         if (refusal.isPresent()) {
             return refusal;
         }
-        if (rebalance.state() == ClassicState.COMPLETING) {
-            return Optional.of(generationCheck.isBeginning());
+        if (rebalance.state() == ClassicGroupState.COMPLETING) {
+            return Optional.of(generationCheck.completingRebalanceError());
         }
         members.find(request.member().memberId()).orElseThrow().recordContact(context.nowMs());
         return Optional.empty();
@@ -128,10 +128,10 @@ public final class ClassicGroup implements Group {
 
     @Override
     public boolean mayRead(TopicId topic, TopicCatalog topics) {
-        return !rebalance.protocolType().equals(ConsumerBytes.PROTOCOL_TYPE)
+        return !rebalance.protocolType().equals(ConsumerProtocolCodec.PROTOCOL_TYPE)
                 || members.all().stream()
                         .flatMap(member -> member.protocols().stream())
-                        .anyMatch(protocol -> ConsumerBytes.topics(protocol.metadata())
+                        .anyMatch(protocol -> ConsumerProtocolCodec.topics(protocol.metadata())
                                 .filter(names -> names.stream()
                                         .flatMap(name -> topics.find(name).stream())
                                         .noneMatch(known -> known.id().equals(topic)))
@@ -145,7 +145,7 @@ public final class ClassicGroup implements Group {
 
     @Override
     public Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
-        return ClassicJoins.refusal((GroupRequest.Join) request, settings);
+        return JoinGroupValidator.refusal((GroupRequest.Join) request, settings);
     }
 
     @Override
@@ -182,7 +182,7 @@ public final class ClassicGroup implements Group {
                 .toList();
         dead.forEach(members::remove);
         if (!dead.isEmpty()) {
-            rebalance.membersGone(context);
+            rebalance.membersRemoved(context);
         }
         rebalance.tick(context);
     }

@@ -12,10 +12,11 @@ import java.util.Optional;
  */
 final class ClassicHeartbeatHandler {
     private final ClassicMembers members;
-    private final Rebalance rebalance;
+    private final ClassicRebalanceStateMachine rebalance;
     private final GenerationCheck generationCheck;
 
-    ClassicHeartbeatHandler(ClassicMembers members, Rebalance rebalance, GenerationCheck generationCheck) {
+    ClassicHeartbeatHandler(
+            ClassicMembers members, ClassicRebalanceStateMachine rebalance, GenerationCheck generationCheck) {
         this.members = members;
         this.rebalance = rebalance;
         this.generationCheck = generationCheck;
@@ -28,7 +29,7 @@ final class ClassicHeartbeatHandler {
             return;
         }
         members.find(request.member().memberId()).orElseThrow().recordContact(context.nowMs());
-        boolean isEnding = rebalance.state() == ClassicState.PREPARING;
-        context.reply(requestId, isEnding ? generationCheck.isEnding() : GroupReply.Done.INSTANCE);
+        boolean isEnding = rebalance.state() == ClassicGroupState.PREPARING;
+        context.reply(requestId, isEnding ? generationCheck.preparingRebalanceError() : GroupReply.Done.INSTANCE);
     }
 }

@@ -1,11 +1,11 @@
 package io.lograft.broker.group.classic;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.MemberIdentity;
-import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +25,13 @@ final class ClassicMember {
 
     private final MemberIdentity identity;
     private final long joinedAtMs;
-    private Timeouts timeouts;
+    private GroupMemberTimeouts timeouts;
     private List<Protocol> protocols;
-    private Bytes assignment = Bytes.EMPTY;
+    private OpaqueBytes assignment = OpaqueBytes.EMPTY;
     private long sessionDueMs = Long.MAX_VALUE;
     private Wait wait = Wait.NONE;
     private long waitingRequestId;
-    private boolean owesSync;
+    private boolean isSyncPending;
     private boolean hasJoined;
     private boolean hasMadeContact;
     private int firstMissedGeneration = NONE_MISSED;
@@ -43,7 +43,7 @@ final class ClassicMember {
         SYNC
     }
 
-    ClassicMember(MemberIdentity identity, long joinedAtMs, Timeouts timeouts, List<Protocol> protocols) {
+    ClassicMember(MemberIdentity identity, long joinedAtMs, GroupMemberTimeouts timeouts, List<Protocol> protocols) {
         this.identity = identity;
         this.joinedAtMs = joinedAtMs;
         this.timeouts = timeouts;
@@ -66,7 +66,7 @@ final class ClassicMember {
         return joinedAtMs;
     }
 
-    Timeouts timeouts() {
+    GroupMemberTimeouts timeouts() {
         return timeouts;
     }
 
@@ -76,11 +76,11 @@ final class ClassicMember {
     }
 
     /** The member's metadata for a protocol; empty where it does not know that one. */
-    Optional<Bytes> metadata(String protocolName) {
+    Optional<OpaqueBytes> metadata(String protocolName) {
         return metadata(protocols, protocolName);
     }
 
-    static Optional<Bytes> metadata(List<Protocol> protocols, String protocolName) {
+    static Optional<OpaqueBytes> metadata(List<Protocol> protocols, String protocolName) {
         return protocols.stream()
                 .filter(protocol -> protocol.name().equals(protocolName))
                 .map(Protocol::metadata)
@@ -88,17 +88,17 @@ final class ClassicMember {
     }
 
     /** A member may offer other protocols each time it joins. */
-    void offers(Timeouts itsTimeouts, List<Protocol> itsProtocols) {
+    void updateProtocols(GroupMemberTimeouts itsTimeouts, List<Protocol> itsProtocols) {
         timeouts = itsTimeouts;
         protocols = List.copyOf(itsProtocols);
     }
 
-    Bytes assignment() {
+    OpaqueBytes assignment() {
         return assignment;
     }
 
     /** Sets the assignment. A member of a persisted generation has already received its join response. */
-    void assign(Bytes assigned) {
+    void assign(OpaqueBytes assigned) {
         assignment = assigned;
         hasJoined = true;
     }
@@ -154,12 +154,12 @@ final class ClassicMember {
 
     void waitForJoin(long requestId, GroupContext context) {
         startToWait(Wait.JOIN, requestId, context);
-        owesSync = false;
+        isSyncPending = false;
     }
 
     void waitForSync(long requestId, GroupContext context) {
         startToWait(Wait.SYNC, requestId, context);
-        owesSync = false;
+        isSyncPending = false;
     }
 
     private void startToWait(Wait next, long requestId, GroupContext context) {
@@ -186,7 +186,7 @@ final class ClassicMember {
      */
     void loseConnection(GroupContext context) {
         if (wait == Wait.SYNC) {
-            owesSync = true;
+            isSyncPending = true;
         }
         refuseWaiting(ErrorCode.UNAVAILABLE, "the connection of the request is closed", context);
         if (!isStatic()) {
@@ -195,7 +195,7 @@ final class ClassicMember {
     }
 
     /** Completes the pending request, and restarts the member's session. */
-    void answer(GroupReply reply, GroupContext context) {
+    void respond(GroupReply reply, GroupContext context) {
         wait = Wait.NONE;
         recordContact(context.nowMs());
         context.reply(waitingRequestId, reply);
@@ -204,17 +204,17 @@ final class ClassicMember {
     /** Refuses the waiting request, if there is one. */
     void refuseWaiting(ErrorCode code, String message, GroupContext context) {
         if (wait != Wait.NONE) {
-            answer(new GroupReply.Refused(code, message), context);
+            respond(new GroupReply.Refused(code, message), context);
         }
     }
 
     /** Returns true between the member's join response and its SyncGroup request. */
-    boolean owesSync() {
-        return owesSync;
+    boolean isSyncPending() {
+        return isSyncPending;
     }
 
     void expectSync() {
-        owesSync = true;
+        isSyncPending = true;
         hasJoined = true;
     }
 
@@ -243,7 +243,7 @@ final class ClassicMember {
         firstMissedGeneration = NONE_MISSED;
     }
 
-    void hasSynced() {
-        owesSync = false;
+    void markSynced() {
+        isSyncPending = false;
     }
 }

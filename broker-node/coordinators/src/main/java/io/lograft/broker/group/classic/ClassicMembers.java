@@ -1,11 +1,11 @@
 package io.lograft.broker.group.classic;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
 import io.lograft.broker.group.GroupRecord.ClassicMemberState;
 import io.lograft.broker.group.GroupReply.JoinedMember;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.Protocol;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -210,20 +210,20 @@ final class ClassicMembers {
     }
 
     /** The members as they are to be written, each with its part of these assignments. */
-    List<ClassicMemberState> states(Map<String, Bytes> assignments) {
+    List<ClassicMemberState> states(Map<String, OpaqueBytes> assignments) {
         return byId.values().stream()
                 .map(member -> new ClassicMemberState(
                         member.identity(),
                         member.timeouts(),
                         member.protocols(),
-                        assignments.getOrDefault(member.id(), Bytes.EMPTY),
+                        assignments.getOrDefault(member.id(), OpaqueBytes.EMPTY),
                         member.joinedAtMs()))
                 .toList();
     }
 
     /** The current assignments, by member id. */
-    Map<String, Bytes> assignments() {
-        Map<String, Bytes> assignments = new HashMap<>();
+    Map<String, OpaqueBytes> assignments() {
+        Map<String, OpaqueBytes> assignments = new HashMap<>();
         byId.values().forEach(member -> assignments.put(member.id(), member.assignment()));
         return assignments;
     }
@@ -240,7 +240,7 @@ final class ClassicMembers {
                             state.identity(), state.joinedAtMs(), state.timeouts(), state.protocols()));
             // The record may have fewer protocols than the member has offered here.
             if (!member.hasMadeContact()) {
-                member.offers(state.timeouts(), state.protocols());
+                member.updateProtocols(state.timeouts(), state.protocols());
             }
             member.assign(state.assignment());
             member.keepConsumerEpoch(state.consumerEpoch());

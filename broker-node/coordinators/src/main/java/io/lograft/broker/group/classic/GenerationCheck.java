@@ -13,9 +13,9 @@ import java.util.Optional;
 final class GenerationCheck {
     private final String groupId;
     private final ClassicMembers members;
-    private final Rebalance rebalance;
+    private final ClassicRebalanceStateMachine rebalance;
 
-    GenerationCheck(String groupId, ClassicMembers members, Rebalance rebalance) {
+    GenerationCheck(String groupId, ClassicMembers members, ClassicRebalanceStateMachine rebalance) {
         this.groupId = groupId;
         this.members = members;
         this.rebalance = rebalance;
@@ -58,7 +58,7 @@ final class GenerationCheck {
     }
 
     /** Returns the error that makes a member rejoin. */
-    Refused isEnding() {
+    Refused preparingRebalanceError() {
         return new Refused(
                 ErrorCode.REBALANCE_IN_PROGRESS,
                 "group '" + groupId + "' is rebalancing, and its generation " + rebalance.generationId()
@@ -66,7 +66,7 @@ final class GenerationCheck {
     }
 
     /** Returns the error for a generation whose leader has not assigned yet. */
-    Refused isBeginning() {
+    Refused completingRebalanceError() {
         return new Refused(
                 ErrorCode.REBALANCE_IN_PROGRESS,
                 "generation " + rebalance.generationId() + " of group '" + groupId + "' has no assignment yet");

@@ -1,10 +1,9 @@
 package io.lograft.broker.group.consumer;
 
-import io.lograft.broker.group.ClassicJoins;
-import io.lograft.broker.group.ConsumerBytes;
+import io.lograft.broker.group.ConsumerProtocolCodec;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
-import io.lograft.broker.group.GroupRecord.Holdings;
+import io.lograft.broker.group.GroupRecord.CurrentAssignment;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.Heartbeat;
@@ -14,6 +13,7 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.JoinGroupValidator;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.model.ErrorCode;
@@ -33,19 +33,19 @@ import java.util.function.Function;
  */
 final class ClassicMemberHandler {
     private final String groupId;
-    private final MemberAssignments membership;
+    private final ConsumerGroupReconciler membership;
 
-    ClassicMemberHandler(String groupId, MemberAssignments membership) {
+    ClassicMemberHandler(String groupId, ConsumerGroupReconciler membership) {
         this.groupId = groupId;
         this.membership = membership;
     }
 
     void join(long requestId, Join request, GroupContext context) {
         MemberIdentity given = request.identity();
-        Optional<Member> former = given.memberId().isEmpty()
+        Optional<ConsumerGroupMember> former = given.memberId().isEmpty()
                 ? membership.members().withInstance(given.instanceId())
                 : membership.members().find(given.memberId());
-        Optional<Refused> refusal = ClassicJoins.refusal(request, context.settings())
+        Optional<Refused> refusal = JoinGroupValidator.refusal(request, context.settings())
                 // A join names no generation, so it may be of any.
                 .or(() -> given.memberId().isEmpty()
                         ? Optional.empty()
@@ -57,16 +57,21 @@ final class ClassicMemberHandler {
             return;
         }
         Protocol preferred = request.protocols().getFirst();
-        ConsumerBytes.Offer offer = ConsumerBytes.offer(preferred.metadata()).orElseThrow();
-        ConsumerMemberState declared = declaredState(request, offer, former.map(Member::state), context);
-        Optional<HeldHeartbeat> waiting =
+        ConsumerProtocolCodec.MemberMetadata offer =
+                ConsumerProtocolCodec.decodeMetadata(preferred.metadata()).orElseThrow();
+        ConsumerMemberState declared = declaredState(request, offer, former.map(ConsumerGroupMember::state), context);
+        Optional<LongPollHeartbeat> waiting =
                 former.flatMap(member -> member.session().endWait());
         membership.joinClassic(
-                declared, former, ConsumerBytes.NamedPartition.resolve(offer.owned(), context.topics()), context);
-        Member member =
+                declared,
+                former,
+                ConsumerProtocolCodec.NamedPartition.resolve(offer.owned(), context.topics()),
+                context);
+        ConsumerGroupMember member =
                 membership.members().find(declared.identity().memberId()).orElseThrow();
         waiting.ifPresent(wait -> context.reply(
-                wait.requestId(), HeartbeatHandler.fenced(former.orElseThrow().id(), given.instanceId(), member)));
+                wait.requestId(),
+                ConsumerGroupHeartbeatHandler.fenced(former.orElseThrow().id(), given.instanceId(), member)));
         renewSession(member, context);
         member.session().classic().joined(stepDueMs(member, context));
         context.reply(
@@ -76,7 +81,10 @@ final class ClassicMemberHandler {
     }
 
     private static ConsumerMemberState declaredState(
-            Join request, ConsumerBytes.Offer offer, Optional<ConsumerMemberState> former, GroupContext context) {
+            Join request,
+            ConsumerProtocolCodec.MemberMetadata offer,
+            Optional<ConsumerMemberState> former,
+            GroupContext context) {
         MemberIdentity given = request.identity();
         boolean isNew = given.memberId().isEmpty();
         String id = isNew ? request.promisedId() : given.memberId();
@@ -88,19 +96,20 @@ final class ClassicMemberHandler {
                                 given.clientId(),
                                 given.clientHost())
                         : former.orElseThrow().identity(),
-                ClassicJoins.resolved(request.timeouts(), context.settings()),
+                JoinGroupValidator.resolved(request.timeouts(), context.settings()),
                 new Subscription("", List.copyOf(offer.topics()), ""),
                 former.map(ConsumerMemberState::memberEpoch).orElse(0),
                 isNew ? context.wallMs() : former.orElseThrow().joinedAtMs(),
-                former.map(ConsumerMemberState::holdings).orElse(Holdings.NONE),
+                former.map(ConsumerMemberState::holdings).orElse(CurrentAssignment.NONE),
                 false,
                 request.protocols());
     }
 
     /** The classic members keep a protocol in common, so that the group can become a classic one again. */
-    private Optional<Refused> inconsistent(Join request, Optional<Member> former, GroupSettings settings) {
-        if (!request.protocolType().equals(ConsumerBytes.PROTOCOL_TYPE)
-                || ConsumerBytes.offer(request.protocols().getFirst().metadata())
+    private Optional<Refused> inconsistent(Join request, Optional<ConsumerGroupMember> former, GroupSettings settings) {
+        if (!request.protocolType().equals(ConsumerProtocolCodec.PROTOCOL_TYPE)
+                || ConsumerProtocolCodec.decodeMetadata(
+                                request.protocols().getFirst().metadata())
                         .isEmpty()) {
             return Optional.of(new Refused(
                     ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
@@ -139,15 +148,15 @@ final class ClassicMemberHandler {
     GroupReply sync(Sync request, GroupContext context) {
         return serve(request.member(), context, member -> {
             member.session().classic().synced();
-            return new GroupReply.Synced(ConsumerBytes.assignment(
+            return new GroupReply.Synced(ConsumerProtocolCodec.encodeAssignment(
                     member.assigned(), member.state().subscription().topics(), context.topics()));
         });
     }
 
     GroupReply heartbeat(Heartbeat request, GroupContext context) {
         return serve(request.member(), context, member -> {
-            ClassicSteps steps = member.session().classic();
-            if (steps.owesSync() || !membership.canReconcile(member)) {
+            ClassicMemberDeadlines steps = member.session().classic();
+            if (steps.isSyncPending() || !membership.canReconcile(member)) {
                 steps.expectNoJoin();
                 return GroupReply.Done.INSTANCE;
             }
@@ -158,12 +167,12 @@ final class ClassicMemberHandler {
         });
     }
 
-    private GroupReply serve(MemberRef ref, GroupContext context, Function<Member, GroupReply> answer) {
+    private GroupReply serve(MemberRef ref, GroupContext context, Function<ConsumerGroupMember, GroupReply> answer) {
         Optional<Refused> refusal = refusal(ref);
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Member member = membership.members().find(ref.memberId()).orElseThrow();
+        ConsumerGroupMember member = membership.members().find(ref.memberId()).orElseThrow();
         renewSession(member, context);
         return answer.apply(member);
     }
@@ -171,7 +180,7 @@ final class ClassicMemberHandler {
     /** Administrators remove members of both protocols with this request. */
     GroupReply leave(Leave request, GroupContext context) {
         MemberRef ref = request.member();
-        Optional<Member> named = ref.instanceId().isEmpty()
+        Optional<ConsumerGroupMember> named = ref.instanceId().isEmpty()
                 ? membership.members().find(ref.memberId())
                 : membership.members().withInstance(ref.instanceId());
         if (named.isEmpty()) {
@@ -179,7 +188,7 @@ final class ClassicMemberHandler {
         }
         String id = named.get().id();
         if (!ref.memberId().isEmpty() && !ref.memberId().equals(id)) {
-            return HeartbeatHandler.fenced(ref.memberId(), ref.instanceId(), named.get());
+            return ConsumerGroupHeartbeatHandler.fenced(ref.memberId(), ref.instanceId(), named.get());
         }
         membership.remove(new TreeMap<>(Map.of(id, "member '" + id + "' left group '" + groupId + "'")), context);
         return GroupReply.Done.INSTANCE;
@@ -200,12 +209,12 @@ final class ClassicMemberHandler {
     }
 
     private Optional<Refused> unknown(MemberRef ref) {
-        Optional<Member> holder = membership.members().withInstance(ref.instanceId());
+        Optional<ConsumerGroupMember> holder = membership.members().withInstance(ref.instanceId());
         if (holder.isPresent() && !holder.get().id().equals(ref.memberId())) {
             return Optional.of(
                     mayBeSuccessor(ref, holder.get())
                             ? noMember(ref)
-                            : HeartbeatHandler.fenced(ref.memberId(), ref.instanceId(), holder.get()));
+                            : ConsumerGroupHeartbeatHandler.fenced(ref.memberId(), ref.instanceId(), holder.get()));
         }
         boolean isKnown = membership
                 .members()
@@ -220,7 +229,7 @@ final class ClassicMemberHandler {
      * A classic group writes a static member's successor only with the next assignment. So after a failover the holder
      * of an instance id may be the older of the two, and the newer one must not be fenced.
      */
-    private static boolean mayBeSuccessor(MemberRef ref, Member holder) {
+    private static boolean mayBeSuccessor(MemberRef ref, ConsumerGroupMember holder) {
         return holder.state().isClassic()
                 && !holder.session().classic().hasMadeContact()
                 && ref.generation() >= holder.state().memberEpoch();
@@ -231,12 +240,12 @@ final class ClassicMemberHandler {
         return new Refused(ErrorCode.UNKNOWN_MEMBER, "group '" + groupId + "' has no member " + name + "'");
     }
 
-    private static void renewSession(Member member, GroupContext context) {
+    private static void renewSession(ConsumerGroupMember member, GroupContext context) {
         member.session().restart(context.nowMs(), member.state().timeouts());
         member.session().classic().recordContact();
     }
 
-    private static long stepDueMs(Member member, GroupContext context) {
+    private static long stepDueMs(ConsumerGroupMember member, GroupContext context) {
         return context.nowMs() + member.state().timeouts().rebalanceMs();
     }
 }

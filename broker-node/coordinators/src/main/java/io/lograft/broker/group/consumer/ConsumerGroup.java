@@ -1,8 +1,8 @@
 package io.lograft.broker.group.consumer;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
@@ -13,7 +13,7 @@ import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.RefusalReason;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -44,15 +44,15 @@ public final class ConsumerGroup implements Group {
     static final long CONNECTION_GRACE_MS = 1_000;
 
     private final String groupId;
-    private final MemberAssignments membership;
-    private final HeartbeatHandler heartbeats;
+    private final ConsumerGroupReconciler membership;
+    private final ConsumerGroupHeartbeatHandler heartbeats;
     private final ClassicMemberHandler classicMembers;
 
     /** Creates a group without members. */
     public ConsumerGroup(String groupId) {
         this.groupId = groupId;
-        membership = new MemberAssignments(groupId);
-        heartbeats = new HeartbeatHandler(groupId, membership);
+        membership = new ConsumerGroupReconciler(groupId);
+        heartbeats = new ConsumerGroupHeartbeatHandler(groupId, membership);
         classicMembers = new ClassicMemberHandler(groupId, membership);
     }
 
@@ -92,8 +92,8 @@ public final class ConsumerGroup implements Group {
      */
     @Override
     public void abandoned(long requestId, GroupContext context) {
-        for (Member member : membership.members().view()) {
-            MemberSession session = member.session();
+        for (ConsumerGroupMember member : membership.members().view()) {
+            ConsumerMemberSession session = member.session();
             if (session.waiting().filter(wait -> wait.requestId() == requestId).isPresent()) {
                 session.connectionLost();
                 if (!member.state().identity().isStatic()) {
@@ -106,7 +106,7 @@ public final class ConsumerGroup implements Group {
     @Override
     public Optional<Refused> refusalToCommit(CommitOffsets request, GroupContext context) {
         GroupRequest.MemberRef ref = request.member();
-        Optional<Member> meant = membership
+        Optional<ConsumerGroupMember> meant = membership
                 .members()
                 .find(ref.memberId())
                 .or(() -> membership.members().withInstance(ref.instanceId()));
@@ -126,8 +126,9 @@ public final class ConsumerGroup implements Group {
     @Override
     public Optional<Refused> refusalToCommit(CommitOffsets request, OffsetCommit offset) {
         PartitionId partition = offset.partition();
-        Member member = membership.members().find(request.member().memberId()).orElseThrow();
-        if (request.rules().areKafkas()
+        ConsumerGroupMember member =
+                membership.members().find(request.member().memberId()).orElseThrow();
+        if (request.rules().isKafkaCompatible()
                 && request.member().generation() == member.state().memberEpoch()) {
             return Optional.empty();
         }
@@ -142,7 +143,7 @@ public final class ConsumerGroup implements Group {
     }
 
     private static Refused stale(String message) {
-        return new Refused(ErrorCode.ILLEGAL_GENERATION, message).because(RefusalReason.STALE_MEMBER_EPOCH);
+        return new Refused(ErrorCode.ILLEGAL_GENERATION, message).because(GroupErrorReason.STALE_MEMBER_EPOCH);
     }
 
     @Override
@@ -164,7 +165,7 @@ public final class ConsumerGroup implements Group {
 
     @Override
     public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
-        return HeartbeatChecks.refusal((ConsumerHeartbeat) request, settings);
+        return ConsumerHeartbeatValidator.refusal((ConsumerHeartbeat) request, settings);
     }
 
     @Override
@@ -200,7 +201,7 @@ public final class ConsumerGroup implements Group {
     @Override
     public long nextDeadlineMs() {
         long dueMs = Long.MAX_VALUE;
-        for (Member member : membership.members().view()) {
+        for (ConsumerGroupMember member : membership.members().view()) {
             dueMs = Math.min(dueMs, member.session().nextDeadlineMs());
         }
         return dueMs;
@@ -209,13 +210,13 @@ public final class ConsumerGroup implements Group {
     @Override
     public void tick(GroupContext context) {
         SortedMap<String, String> gone = new TreeMap<>();
-        for (Member member : membership.members().view()) {
+        for (ConsumerGroupMember member : membership.members().view()) {
             reasonToRemove(member, context.nowMs()).ifPresent(reason -> gone.put(member.id(), reason));
         }
         if (!gone.isEmpty()) {
             membership.remove(gone, context);
         }
-        for (Member member : membership.members().view()) {
+        for (ConsumerGroupMember member : membership.members().view()) {
             if (member.session()
                     .waiting()
                     .filter(wait -> wait.endsAtMs() <= context.nowMs())
@@ -225,7 +226,7 @@ public final class ConsumerGroup implements Group {
         }
     }
 
-    private static Optional<String> reasonToRemove(Member member, long nowMs) {
+    private static Optional<String> reasonToRemove(ConsumerGroupMember member, long nowMs) {
         if (member.session().isExpired(nowMs)) {
             return Optional.of("member '" + member.id() + "' sent no heartbeat for "
                     + member.state().timeouts().sessionMs() + " ms");
@@ -259,7 +260,7 @@ public final class ConsumerGroup implements Group {
         return membership.isStable() ? "Stable" : "Reconciling";
     }
 
-    private GroupOverview.Member describe(Member member) {
+    private GroupOverview.Member describe(ConsumerGroupMember member) {
         GroupRecord.ConsumerMemberState state = member.state();
         List<HeldPartition> owned = Stream.concat(
                         state.holdings().assigned().stream(), state.holdings().revoking().stream())
@@ -269,8 +270,8 @@ public final class ConsumerGroup implements Group {
                 state.identity(),
                 state.memberEpoch(),
                 state.joinedAtMs(),
-                state.isClassic() ? state.classicProtocols().getFirst().metadata() : Bytes.EMPTY,
-                Bytes.EMPTY,
+                state.isClassic() ? state.classicProtocols().getFirst().metadata() : OpaqueBytes.EMPTY,
+                OpaqueBytes.EMPTY,
                 owned,
                 state.subscription(),
                 membership.targetOf(member));

@@ -23,20 +23,20 @@ record SubscribedTopics(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<
     static final SubscribedTopics NONE = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
 
     static SubscribedTopics of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
-        SubscribedTopics interest = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
+        SubscribedTopics subscribed = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
         Map<String, List<String>> matches = new HashMap<>();
         for (ConsumerMemberState member : members) {
             SortedSet<TopicId> topics = new TreeSet<>();
-            member.subscription().topics().forEach(name -> interest.add(name, catalog, topics));
+            member.subscription().topics().forEach(name -> subscribed.add(name, catalog, topics));
             String pattern = member.subscription().pattern();
             if (!pattern.isEmpty()) {
                 matches.computeIfAbsent(pattern, any -> TopicPattern.matches(pattern, catalog)).stream()
                         .filter(name -> catalog.isReadable(member.subscription().reader(), name))
-                        .forEach(name -> interest.add(name, catalog, topics));
+                        .forEach(name -> subscribed.add(name, catalog, topics));
             }
-            interest.topics.put(member.identity().memberId(), topics);
+            subscribed.topics.put(member.identity().memberId(), topics);
         }
-        return interest;
+        return subscribed;
     }
 
     private void add(String name, TopicCatalog catalog, SortedSet<TopicId> topics) {

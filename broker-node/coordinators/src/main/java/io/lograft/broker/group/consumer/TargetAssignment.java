@@ -25,15 +25,15 @@ final class TargetAssignment {
     static final TargetAssignment NONE =
             new TargetAssignment(SubscribedTopics.NONE, CoordinatorAssignor.ALL.getFirst(), new TreeMap<>());
 
-    private final SubscribedTopics interest;
+    private final SubscribedTopics subscribed;
     private final CoordinatorAssignor assignor;
     private final SortedMap<String, SortedSet<PartitionId>> byMember;
 
     private TargetAssignment(
-            SubscribedTopics interest,
+            SubscribedTopics subscribed,
             CoordinatorAssignor assignor,
             SortedMap<String, SortedSet<PartitionId>> byMember) {
-        this.interest = interest;
+        this.subscribed = subscribed;
         this.assignor = assignor;
         this.byMember = byMember;
     }
@@ -51,13 +51,13 @@ final class TargetAssignment {
                     new AssignorInput.Member(
                             member.identity().instanceId(), interest.topics().get(id), held));
         }
-        CoordinatorAssignor assignor = wantedByMost(members);
+        CoordinatorAssignor assignor = preferredAssignor(members);
         return new TargetAssignment(
                 interest, assignor, assignor.assign(new AssignorInput(inputs, interest.partitionCounts())));
     }
 
     /** Returns the assignor that most members prefer, or the earliest listed on a tie. Classic members do not vote. */
-    private static CoordinatorAssignor wantedByMost(Collection<ConsumerMemberState> members) {
+    private static CoordinatorAssignor preferredAssignor(Collection<ConsumerMemberState> members) {
         return CoordinatorAssignor.ALL.stream()
                 .max(Comparator.comparingLong((CoordinatorAssignor assignor) -> members.stream()
                                 .filter(member -> !member.isClassic())
@@ -72,21 +72,21 @@ final class TargetAssignment {
 
     /** Returns a copy in which a static member has its new member id. */
     TargetAssignment renamed(String formerId, String memberId) {
-        SortedMap<String, SortedSet<TopicId>> topics = new TreeMap<>(interest.topics());
+        SortedMap<String, SortedSet<TopicId>> topics = new TreeMap<>(subscribed.topics());
         topics.put(memberId, topics.remove(formerId));
         SortedMap<String, SortedSet<PartitionId>> renamed = new TreeMap<>(byMember);
         renamed.put(memberId, renamed.remove(formerId));
-        return new TargetAssignment(new SubscribedTopics(topics, interest.partitionCounts()), assignor, renamed);
+        return new TargetAssignment(new SubscribedTopics(topics, subscribed.partitionCounts()), assignor, renamed);
     }
 
     /** Returns true if the members' subscribed topics or their partition counts have changed. */
     boolean isOutdated(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
-        return !interest.equals(SubscribedTopics.of(members, catalog));
+        return !subscribed.equals(SubscribedTopics.of(members, catalog));
     }
 
     /** True if a member subscribes to the topic. */
     boolean covers(TopicId topic) {
-        return interest.partitionCounts().containsKey(topic);
+        return subscribed.partitionCounts().containsKey(topic);
     }
 
     String assignorName() {

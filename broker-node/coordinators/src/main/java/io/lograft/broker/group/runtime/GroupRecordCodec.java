@@ -2,15 +2,15 @@ package io.lograft.broker.group.runtime;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.coordinator.ShardRecord;
-import io.lograft.broker.group.Bytes;
+import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.ClassicGroupValue;
@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 public final class GroupRecordCodec {
     private GroupRecordCodec() {}
 
-    public static ShardRecord encode(GroupRecord record) {
+    public static CoordinatorRecord encode(GroupRecord record) {
         GroupLogKey.Builder key = GroupLogKey.newBuilder().setGroupId(record.groupId());
         return switch (record) {
             case GroupRecord.ClassicGroup group ->
@@ -99,8 +99,8 @@ public final class GroupRecordCodec {
         };
     }
 
-    private static ShardRecord encoded(GroupLogKey.Builder key, Optional<ByteString> value) {
-        return new ShardRecord(key.build().toByteString(), value);
+    private static CoordinatorRecord encoded(GroupLogKey.Builder key, Optional<ByteString> value) {
+        return new CoordinatorRecord(key.build().toByteString(), value);
     }
 
     private static OffsetKey key(PartitionId partition) {
@@ -322,9 +322,9 @@ public final class GroupRecordCodec {
                                         member.getGroupInstanceId(),
                                         member.getClientId(),
                                         member.getClientHost()),
-                                new Timeouts(member.getSessionTimeoutMs(), member.getRebalanceTimeoutMs()),
+                                new GroupMemberTimeouts(member.getSessionTimeoutMs(), member.getRebalanceTimeoutMs()),
                                 protocols(member.getProtocolsList()),
-                                Bytes.of(member.getAssignment().toByteArray()),
+                                OpaqueBytes.of(member.getAssignment().toByteArray()),
                                 member.getJoinedAtMs(),
                                 member.getConsumerEpoch()))
                         .toList(),
@@ -334,12 +334,13 @@ public final class GroupRecordCodec {
     private static GroupRecord.ConsumerMemberState member(String id, ConsumerMemberValue value) {
         return new GroupRecord.ConsumerMemberState(
                 new MemberIdentity(id, value.getGroupInstanceId(), value.getClientId(), value.getClientHost()),
-                new Timeouts(value.getSessionTimeoutMs(), value.getRebalanceTimeoutMs()),
+                new GroupMemberTimeouts(value.getSessionTimeoutMs(), value.getRebalanceTimeoutMs()),
                 new Subscription(
                         value.getAssignor(), value.getTopicsList(), value.getTopicPattern(), value.getPatternReader()),
                 value.getMemberEpoch(),
                 value.getJoinedAtMs(),
-                new GroupRecord.Holdings(partitions(value.getAssignedList()), partitions(value.getRevokingList())),
+                new GroupRecord.CurrentAssignment(
+                        partitions(value.getAssignedList()), partitions(value.getRevokingList())),
                 value.getIsAway(),
                 protocols(value.getClassicProtocolsList()));
     }
@@ -347,7 +348,8 @@ public final class GroupRecordCodec {
     private static List<GroupRequest.Protocol> protocols(List<ClassicProtocolValue> values) {
         return values.stream()
                 .map(protocol -> new GroupRequest.Protocol(
-                        protocol.getName(), Bytes.of(protocol.getMetadata().toByteArray())))
+                        protocol.getName(),
+                        OpaqueBytes.of(protocol.getMetadata().toByteArray())))
                 .toList();
     }
 

@@ -1,7 +1,8 @@
 /**
- * Runs consumer groups on the runtime of {@code io.lograft.broker.coordinator}. {@link
- * io.lograft.broker.group.runtime.GroupCoordinators} is the entry. {@link io.lograft.broker.group.runtime.GroupCore}
- * joins the pure {@link io.lograft.broker.group.GroupShard} to the codec of {@code __consumer_offsets}.
+ * Runs consumer groups on the runtime of {@code io.lograft.broker.coordinator}.
+ * {@link io.lograft.broker.group.runtime.GroupCoordinatorRuntime} is the entry.
+ * {@link io.lograft.broker.group.runtime.GroupCoordinatorCore} joins the pure
+ * {@link io.lograft.broker.group.GroupShard} to the codec of {@code __consumer_offsets}.
  *
  * <p>Each shard belongs to one group loop.
  */

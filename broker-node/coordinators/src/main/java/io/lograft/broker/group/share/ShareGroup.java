@@ -1,9 +1,11 @@
 package io.lograft.broker.group.share;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberTimeouts;
+import io.lograft.broker.group.GroupMemberValidator;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.ShareMember;
@@ -16,10 +18,8 @@ import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareLimits;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.MemberChecks;
-import io.lograft.broker.group.RefusalReason;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -85,7 +85,7 @@ public final class ShareGroup implements Group {
         if (request.memberEpoch() == ConsumerHeartbeat.JOINING && topics.isEmpty()) {
             return Optional.of(new Refused(ErrorCode.INVALID_REQUEST, "a member needs at least one topic to join"));
         }
-        return MemberChecks.ofIdentity(request.identity()).or(() -> MemberChecks.ofTopics(topics));
+        return GroupMemberValidator.ofIdentity(request.identity()).or(() -> GroupMemberValidator.ofTopics(topics));
     }
 
     private GroupReply heartbeat(ShareHeartbeat request, GroupContext context) {
@@ -117,7 +117,8 @@ public final class ShareGroup implements Group {
             append(List.of(new ShareMember(groupId, id, Optional.of(state))), context);
         }
         sessionEndsMs.put(id, context.nowMs() + limits.sessionMs());
-        int intervalMs = Math.min(limits.heartbeatMs(), limits.sessionMs() / Timeouts.HEARTBEATS_PER_SESSION);
+        int intervalMs =
+                Math.min(limits.heartbeatMs(), limits.sessionMs() / GroupMemberTimeouts.HEARTBEATS_PER_SESSION);
         return new GroupReply.Assigned(epoch, assignment.get(id), Math.max(1, intervalMs));
     }
 
@@ -133,7 +134,7 @@ public final class ShareGroup implements Group {
             return Optional.of(new Refused(
                             ErrorCode.BUSY,
                             "share group '" + groupId + "' is full: group.share.max.size is " + membersMax)
-                    .because(RefusalReason.GROUP_FULL));
+                    .because(GroupErrorReason.GROUP_FULL));
         }
         return isLocked(context) ? Optional.of(locked()) : Optional.empty();
     }
@@ -260,8 +261,8 @@ public final class ShareGroup implements Group {
                 member.identity(),
                 epoch,
                 member.joinedAtMs(),
-                Bytes.EMPTY,
-                Bytes.EMPTY,
+                OpaqueBytes.EMPTY,
+                OpaqueBytes.EMPTY,
                 partitions.stream()
                         .map(partition -> new GroupRecord.HeldPartition(partition, member.joinedAtMs()))
                         .toList(),

@@ -1,24 +1,24 @@
 package io.lograft.broker.queue.partition;
 
-import io.lograft.broker.queue.Allowance;
-import io.lograft.broker.queue.ChosenLetters;
+import io.lograft.broker.queue.AcquireLimits;
+import io.lograft.broker.queue.BlockingQueueRecord;
 import io.lograft.broker.queue.DeadLetter;
-import io.lograft.broker.queue.DeadRecord;
-import io.lograft.broker.queue.Grant;
-import io.lograft.broker.queue.Holdup;
-import io.lograft.broker.queue.KeyHashes;
-import io.lograft.broker.queue.LeaseHolder;
-import io.lograft.broker.queue.Letter;
-import io.lograft.broker.queue.LetterProgress;
-import io.lograft.broker.queue.LettersTaken;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.DeadLetterRedriveProgress;
+import io.lograft.broker.queue.DeadRecordReference;
+import io.lograft.broker.queue.ParsedDeadLetter;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueKeyHasher;
+import io.lograft.broker.queue.QueueLeaseGrant;
+import io.lograft.broker.queue.QueueLeaseHolder;
+import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.QueueTime;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.RedriveCounts;
+import io.lograft.broker.queue.SelectedDeadLetters;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
@@ -45,20 +45,20 @@ public final class QueuePartition {
     private static final int RECLAIM_STEPS_MAX = 256;
 
     private final QueueLog log;
-    private final UnstoredChanges changes = new UnstoredChanges();
-    private final Unfinished unfinished;
-    private final Leases leases = new Leases();
-    private final LogScan scan;
-    private final Expiry expiry;
-    private final DeadLetters deadLetters;
-    private final Settling settling;
-    private final Explanation explanation;
-    private final Reopening reopening;
-    private final RedrivenLetters redriven;
+    private final QueueDirtyPageTracker changes = new QueueDirtyPageTracker();
+    private final QueueRecordStateTracker unfinished;
+    private final QueueLeaseTracker leases = new QueueLeaseTracker();
+    private final QueueLogScanner scan;
+    private final QueueRecordExpirer expiry;
+    private final PendingDeadLetterTracker deadLetters;
+    private final QueueSettlementHandler settlementHandler;
+    private final QueueStatusReporter statusReporter;
+    private final RedriveRecordReopener reopener;
+    private final RedriveDeduplicator redriven;
     private QueuePolicy policy;
     private long memoryRecordsMax = Long.MAX_VALUE;
 
-    /** Counts calls of {@link #supply}, so that each source of records comes first in turn. */
+    /** Counts calls of {@link #prepareRecords}, so that each source of records comes first in turn. */
     private int turn;
 
     private boolean isCutShort;
@@ -68,20 +68,20 @@ public final class QueuePartition {
 
     private int writingCount;
 
-    /** Loads persisted state. Throws as {@link QueueHead#decode} does. */
-    public QueuePartition(QueueLog log, QueuePolicy policy, QueueHead head, SortedMap<Long, ByteBuffer> pages) {
+    /** Loads persisted state. Throws as {@link QueueStateHeader#decode} does. */
+    public QueuePartition(QueueLog log, QueuePolicy policy, QueueStateHeader head, SortedMap<Long, ByteBuffer> pages) {
         this.log = log;
-        unfinished = new Unfinished(changes, head.deadCount(), head.expiredCount());
-        scan = new LogScan(log, unfinished, changes, head);
-        expiry = new Expiry(unfinished, changes, scan);
-        deadLetters = new DeadLetters(log, unfinished, changes, () -> this.policy, head);
-        settling = new Settling(log, unfinished, leases, deadLetters, () -> this.policy);
-        explanation = new Explanation(log, unfinished, scan);
-        reopening = new Reopening(log, unfinished, changes, scan);
-        redriven = new RedrivenLetters(unfinished, reopening);
+        unfinished = new QueueRecordStateTracker(changes, head.deadCount(), head.expiredCount());
+        scan = new QueueLogScanner(log, unfinished, changes, head);
+        expiry = new QueueRecordExpirer(unfinished, changes, scan);
+        deadLetters = new PendingDeadLetterTracker(log, unfinished, changes, () -> this.policy, head);
+        settlementHandler = new QueueSettlementHandler(log, unfinished, leases, deadLetters, () -> this.policy);
+        statusReporter = new QueueStatusReporter(log, unfinished, scan);
+        reopener = new RedriveRecordReopener(log, unfinished, changes, scan);
+        redriven = new RedriveDeduplicator(unfinished, reopener);
         configure(policy, Long.MAX_VALUE);
-        pages.forEach((number, bytes) -> PageCodec.decode(number, bytes.duplicate(), unfinished));
-        changes.forget();
+        pages.forEach((number, bytes) -> QueueStatePageCodec.decode(number, bytes.duplicate(), unfinished));
+        changes.clearScanned();
     }
 
     /** Sets the queue's settings, and how many open records the broker has memory for. */
@@ -92,44 +92,44 @@ public final class QueuePartition {
     }
 
     /** Forgets the offsets from this one on: an unclean election has removed their records, and others will get them. */
-    public void cutAt(long offset) {
+    public void truncateTo(long offset) {
         if (offset >= scan.next) {
             return;
         }
         scan.next = offset;
         scan.lastEpoch = -1;
-        for (OpenRecord record = unfinished.records().from(offset);
+        for (OpenQueueRecord record = unfinished.records().from(offset);
                 record != null;
                 record = unfinished.records().from(offset)) {
             // Only the same write as the head's keeps a later leader from finding them open above the scan.
             changes.scanned(record.offset);
             unfinished.finish(record);
         }
-        unfinished.lanes().searching(offset, KeyLane.NOT_BEHIND).forEach(lane -> scan.searched(lane, offset));
-        changes.await();
+        unfinished.lanes().searching(offset, QueueKeyBacklog.NOT_BEHIND).forEach(lane -> scan.searched(lane, offset));
+        changes.requestWrite();
     }
 
     /** Ends the leases whose time is up, and returns their offsets by holder. Counts what retention has deleted. */
-    public Map<LeaseHolder, List<OffsetSpan>> tick(QueueTime time) {
+    public Map<QueueLeaseHolder, List<QueueOffsetRange>> tick(QueueClockReading time) {
         expiry.advanceToStartOf(log);
         if (leases.nextEndMs() > time.nowMs()) {
             return Map.of();
         }
-        List<OpenRecord> ended = leases.ended(time.nowMs());
-        Map<LeaseHolder, List<OffsetSpan>> lost = new LinkedHashMap<>();
-        for (OpenRecord record : ended) {
-            OffsetSpan.append(
+        List<OpenQueueRecord> ended = leases.ended(time.nowMs());
+        Map<QueueLeaseHolder, List<QueueOffsetRange>> lost = new LinkedHashMap<>();
+        for (OpenQueueRecord record : ended) {
+            QueueOffsetRange.append(
                     lost.computeIfAbsent(record.lease.holder, holder -> new ArrayList<>()),
                     record.offset,
                     record.offset);
         }
-        settling.takeBack(ended, "its lease ran out", time.wallMs());
+        settlementHandler.takeBack(ended, "its lease ran out", time.wallMs());
         unstoredCount += ended.size();
         return lost;
     }
 
     /** In how many milliseconds a lease ends or a record becomes due; Long.MAX_VALUE for never. */
-    public long nextEventInMs(QueueTime time) {
+    public long nextEventInMs(QueueClockReading time) {
         long leaseEndMs = leases.nextEndMs();
         long dueMs = unfinished.nextDueMs();
         return Math.min(
@@ -138,27 +138,27 @@ public final class QueuePartition {
     }
 
     /** Leases records to a worker. */
-    public Grant acquire(LeaseHolder holder, Allowance allowance, QueueTime time) {
-        int wanted = Math.min(allowance.recordsMax(), leaseRoom());
+    public QueueLeaseGrant acquire(QueueLeaseHolder holder, AcquireLimits limits, QueueClockReading time) {
+        int wanted = Math.min(limits.recordsMax(), leaseRoom());
         int readyCount = available(wanted, time);
         if (readyCount == 0) {
-            return Grant.NONE;
+            return QueueLeaseGrant.NONE;
         }
-        Allowance within = allowance.withRecordsMax(wanted);
-        Leases.Lease lease = leases.begin(holder, policy.leaseMs(), time);
-        Grant grant = new Picking(
+        AcquireLimits within = limits.withRecordsMax(wanted);
+        QueueLeaseTracker.Lease lease = leases.begin(holder, policy.leaseMs(), time);
+        QueueLeaseGrant grant = new QueueRecordSelector(
                         log, unfinished, leases, lease, within, policy.retries().attemptsMax())
-                .pick(time.wallMs());
+                .select(time.wallMs());
         // Compaction had removed the records that seemed ready, and there may be more behind them.
-        isCutShort |= grant.spans().isEmpty() && unfinished.readyCount() < readyCount;
+        isCutShort |= grant.ranges().isEmpty() && unfinished.readyCount() < readyCount;
         return grant;
     }
 
     /** Makes about this many records ready, and tells how many of them could be leased now. */
-    public int available(int wanted, QueueTime time) {
+    public int available(int wanted, QueueClockReading time) {
         int room = Math.min(wanted, leaseRoom());
         isCutShort = false;
-        return room > 0 && supply(room, time.wallMs()) ? Math.min(room, unfinished.readyCount()) : 0;
+        return room > 0 && prepareRecords(room, time.wallMs()) ? Math.min(room, unfinished.readyCount()) : 0;
     }
 
     /** True if the last search for records stopped only to let other work run, and should be repeated at once. */
@@ -172,12 +172,12 @@ public final class QueuePartition {
     }
 
     public int leasedCount() {
-        return unfinished.records().count(OpenRecord.State.LEASED);
+        return unfinished.records().count(OpenQueueRecord.State.LEASED);
     }
 
     /** Returns false while nothing may be leased. */
-    private boolean supply(int wanted, long wallMs) {
-        if (!expiry.advanceToStartOf(log) || !scan.follow(policy.rules(), wallMs)) {
+    private boolean prepareRecords(int wanted, long wallMs) {
+        if (!expiry.advanceToStartOf(log) || !scan.applyRules(policy.rules(), wallMs)) {
             return false;
         }
         turn = (turn + 1) % 2;
@@ -186,7 +186,7 @@ public final class QueuePartition {
         if (turn == 0) {
             isCutShort |= scan.scan(wanted, wallMs);
         }
-        unfinished.wakeDue(wanted, LogScan.BUDGET, wallMs);
+        unfinished.wakeDue(wanted, QueueLogScanner.BUDGET, wallMs);
         if (turn != 0) {
             isCutShort |= scan.scan(wanted, wallMs);
         }
@@ -195,48 +195,50 @@ public final class QueuePartition {
     }
 
     /** Applies a worker's settlements. The response must wait for {@link #awaitedChange}. */
-    public Settled settle(LeaseHolder holder, List<Settlement> settlements, QueueTime time) {
+    public QueueSettleResult settle(
+            QueueLeaseHolder holder, List<QueueSettlement> settlements, QueueClockReading time) {
         int before = leasedCount();
-        Settled settled = settling.settle(holder, settlements, time);
+        QueueSettleResult settled = settlementHandler.settle(holder, settlements, time);
         unstoredCount += changes.isUrgent() ? before - leasedCount() : 0;
         return settled;
     }
 
     /** Leases the records that the worker had from a former leader, if no other worker has got them since. */
-    public Settled reclaim(LeaseHolder holder, List<OffsetSpan> spans, QueueTime time) {
-        Optional<Settled> malformed = Settling.checkSpans(spans);
-        if (malformed.isPresent() || spans.isEmpty()) {
-            return malformed.orElse(Settled.OK);
+    public QueueSettleResult reclaim(QueueLeaseHolder holder, List<QueueOffsetRange> ranges, QueueClockReading time) {
+        Optional<QueueSettleResult> malformed = QueueSettlementHandler.checkRanges(ranges);
+        if (malformed.isPresent() || ranges.isEmpty()) {
+            return malformed.orElse(QueueSettleResult.OK);
         }
-        if (!supply(1, time.wallMs())) {
-            return new Settled(ErrorCode.NONE, "", spans);
+        if (!prepareRecords(1, time.wallMs())) {
+            return new QueueSettleResult(ErrorCode.NONE, "", ranges);
         }
         // A delivery is not stored, so the former leader may have scanned further than this one knows.
         boolean isMore = true;
         for (int step = 0; step < RECLAIM_STEPS_MAX && isMore; step++) {
             long before = scan.next;
-            if (before <= spans.getLast().last()) {
-                scan.scan(unfinished.readyCount() + LogScan.BUDGET, time.wallMs());
+            if (before <= ranges.getLast().last()) {
+                scan.scan(unfinished.readyCount() + QueueLogScanner.BUDGET, time.wallMs());
             }
             isMore = scan.refill(time.wallMs()) || scan.next > before;
         }
-        Leases.Lease lease = leases.begin(holder, policy.leaseMs(), time);
-        List<OffsetSpan> lost = new ArrayList<>();
-        spans.forEach(span -> settling.visit(span, record -> reclaim(record, lease, time.wallMs()), lost));
-        return new Settled(ErrorCode.NONE, "", lost);
+        QueueLeaseTracker.Lease lease = leases.begin(holder, policy.leaseMs(), time);
+        List<QueueOffsetRange> lost = new ArrayList<>();
+        ranges.forEach(range -> settlementHandler.visit(range, record -> reclaim(record, lease, time.wallMs()), lost));
+        return new QueueSettleResult(ErrorCode.NONE, "", lost);
     }
 
-    private boolean reclaim(OpenRecord record, Leases.Lease lease, long wallMs) {
-        boolean waits = record.state() == OpenRecord.State.PAUSED || record.state() == OpenRecord.State.DELAYED;
+    private boolean reclaim(OpenQueueRecord record, QueueLeaseTracker.Lease lease, long wallMs) {
+        boolean waits =
+                record.state() == OpenQueueRecord.State.PAUSED || record.state() == OpenQueueRecord.State.DELAYED;
         if (waits && record.dueMs <= wallMs) {
             unfinished.wake(record);
         }
-        KeyLane lane = record.lane;
+        QueueKeyBacklog lane = record.lane;
         boolean followsOwn =
                 lane != null && lane.leasedCount > 0 && lease.holder.equals(lane.holder) && lane.next() == record;
-        if ((record.state() == OpenRecord.State.READY || followsOwn) && leasedCount() < policy.leasesMax()) {
+        if ((record.state() == OpenQueueRecord.State.READY || followsOwn) && leasedCount() < policy.leasesMax()) {
             unfinished.lease(record, lease.holder);
-        } else if (!Settling.isHeld(record, lease.holder)) {
+        } else if (!QueueSettlementHandler.isHeld(record, lease.holder)) {
             return false;
         }
         leases.add(lease, record);
@@ -244,9 +246,9 @@ public final class QueuePartition {
     }
 
     /** Takes back the records of a session that has ended. */
-    public void release(LeaseHolder holder, QueueTime time) {
-        List<OpenRecord> held = leases.heldBy(holder);
-        settling.takeBack(held, "its worker left without settling it", time.wallMs());
+    public void release(QueueLeaseHolder holder, QueueClockReading time) {
+        List<OpenQueueRecord> held = leases.heldBy(holder);
+        settlementHandler.takeBack(held, "its worker left without settling it", time.wallMs());
         unstoredCount += held.size();
     }
 
@@ -270,11 +272,11 @@ public final class QueuePartition {
     }
 
     /** Takes the next write. There is one at a time, and it is repeated unchanged until it is {@link #stored}. */
-    public StateWrite beginWrite() {
+    public QueueStateWrite beginWrite() {
         SortedMap<Long, byte[]> pages = new TreeMap<>();
-        long change = changes.take(page -> PageCodec.encode(page, unfinished), WRITE_BYTES, pages);
+        long change = changes.take(page -> QueueStatePageCodec.encode(page, unfinished), WRITE_BYTES, pages);
         writingCount = unstoredCount;
-        QueueHead head = new QueueHead(
+        QueueStateHeader head = new QueueStateHeader(
                 scan.next,
                 scan.lastEpoch,
                 scan.rules,
@@ -282,10 +284,10 @@ public final class QueuePartition {
                 unfinished.deadCount(),
                 unfinished.expiredCount(),
                 deadLetters.partition);
-        return new StateWrite(head, pages, redriven.places(), change);
+        return new QueueStateWrite(head, pages, redriven.positions(), change);
     }
 
-    public void stored(StateWrite write) {
+    public void stored(QueueStateWrite write) {
         changes.confirm(write.change());
         unstoredCount = changes.isUrgent() ? unstoredCount - writingCount : 0;
         unfinished.lanes().freeStored();
@@ -331,19 +333,19 @@ public final class QueuePartition {
     }
 
     /** Turns some more of the unfinished records below an offset into dead letters, and returns how many. Leased ones stay. */
-    public int giveUpBelow(long offset, QueueTime time) {
-        return !policy.deadLetterTopic().isEmpty() && supply(1, time.wallMs())
+    public int giveUpBelow(long offset, QueueClockReading time) {
+        return !policy.deadLetterTopic().isEmpty() && prepareRecords(1, time.wallMs())
                 ? expiry.giveUpBelow(offset, deadLetters, time.wallMs())
                 : 0;
     }
 
     /** Returns the offset below which every record is finished. */
     public long startOffset() {
-        return explanation.startOffset();
+        return statusReporter.startOffset();
     }
 
-    /** Loads the persisted {@link StateWrite#redriven} progress. */
-    public void loadRedriven(Map<PartitionId, LetterProgress> stored) {
+    /** Loads the persisted {@link QueueStateWrite#redriven} progress. */
+    public void loadRedriven(Map<PartitionId, DeadLetterRedriveProgress> stored) {
         redriven.load(stored);
     }
 
@@ -353,26 +355,30 @@ public final class QueuePartition {
      *
      * @param letters in their order in the partition {@code from}, with none of this partition left out
      */
-    public Optional<LettersTaken> redrive(
-            PartitionId from, List<Letter> letters, DeadRecord.Origin origin, QueueTime time) {
-        supply(1, time.wallMs());
+    public Optional<RedriveCounts> redrive(
+            PartitionId from,
+            List<ParsedDeadLetter> letters,
+            DeadRecordReference.Origin origin,
+            QueueClockReading time) {
+        prepareRecords(1, time.wallMs());
         return redriven.take(from, letters, origin, time.wallMs());
     }
 
     /**
-     * Returns false if the partition would have to track more than {@link LetterProgress#CHOSEN_MAX} individually
-     * redriven dead letters.
+     * Returns false if the partition would have to track more than {@link DeadLetterRedriveProgress#CHOSEN_MAX}
+     * individually redriven dead letters.
      */
-    public boolean canRemember(ChosenLetters chosen) {
-        return redriven.canRemember(chosen);
+    public boolean canTrack(SelectedDeadLetters chosen) {
+        return redriven.canTrack(chosen);
     }
 
     /**
      * Redrives only the selected dead letters. Unlike {@link #redrive}, it leaves those before and between them for
-     * later. Call {@link #canRemember} first.
+     * later. Call {@link #canTrack} first.
      */
-    public Optional<LettersTaken> redriveChosen(ChosenLetters chosen, DeadRecord.Origin origin, QueueTime time) {
-        supply(1, time.wallMs());
+    public Optional<RedriveCounts> redriveChosen(
+            SelectedDeadLetters chosen, DeadRecordReference.Origin origin, QueueClockReading time) {
+        prepareRecords(1, time.wallMs());
         return redriven.take(chosen, origin, time.wallMs());
     }
 
@@ -382,16 +388,17 @@ public final class QueuePartition {
     }
 
     /**
-     * Returns the partition's status. {@code outerObstacle} is the shell's reason why the partition is blocked, or
+     * Returns the partition's status. {@code shellBlockedReason} is the shell's reason why the partition is blocked, or
      * empty.
      */
-    public QueueStatus status(String outerObstacle, QueueTime time) {
+    public QueueStatus status(String shellBlockedReason, QueueClockReading time) {
         // Markers and empty batches at the scan's place are no lag.
-        supply(1, time.wallMs());
-        return explanation.status(outerObstacle.isEmpty() ? obstacle() : outerObstacle, time.wallMs());
+        prepareRecords(1, time.wallMs());
+        return statusReporter.status(
+                shellBlockedReason.isEmpty() ? blockedReason() : shellBlockedReason, time.wallMs());
     }
 
-    private String obstacle() {
+    private String blockedReason() {
         if (leasedCount() >= policy.leasesMax()) {
             return leasedCount() + " records are leased, and share.partition.max.record.locks allows no more";
         }
@@ -408,38 +415,41 @@ public final class QueuePartition {
     }
 
     /** Runs an explain, retry or redrive command. Other commands only return the status. */
-    public QueueReport run(QueueCommand command, String outerObstacle, QueueTime time) {
+    public QueueAdminResult run(QueueAdminCommand command, String shellBlockedReason, QueueClockReading time) {
         Optional<ByteBuffer> key = switch (command) {
-            case QueueCommand.Explain explain -> explain.key();
-            case QueueCommand.Retry retry -> retry.key();
+            case QueueAdminCommand.Explain explain -> explain.key();
+            case QueueAdminCommand.Retry retry -> retry.key();
             default -> Optional.empty();
         };
-        supply(1, time.wallMs());
+        prepareRecords(1, time.wallMs());
         if (key.isPresent() && !unfinished.isOrdered()) {
-            return QueueReport.refused(ErrorCode.INVALID_REQUEST, "only a queue with share.order=key tracks keys");
+            return QueueAdminResult.refused(ErrorCode.INVALID_REQUEST, "only a queue with share.order=key tracks keys");
         }
-        long keyHash = key.map(KeyHashes::of).orElse(KeyHashes.UNKNOWN);
-        Predicate<OpenRecord> isAsked = record -> key.isEmpty() || record.keyHash == keyHash;
+        long keyHash = key.map(QueueKeyHasher::of).orElse(QueueKeyHasher.UNKNOWN);
+        Predicate<OpenQueueRecord> isSelected = record -> key.isEmpty() || record.keyHash == keyHash;
         long changedCount = switch (command) {
-            case QueueCommand.Retry retry -> endPauses(isAsked);
-            case QueueCommand.Redrive redrive -> reopening.reopen(redrive.offsets(), time.wallMs());
+            case QueueAdminCommand.Retry retry -> endPauses(isSelected);
+            case QueueAdminCommand.Redrive redrive -> reopener.reopen(redrive.offsets(), time.wallMs());
             default -> 0;
         };
         if (changedCount < 0) {
-            return QueueReport.refused(
+            return QueueAdminResult.refused(
                     ErrorCode.BUSY,
-                    outerObstacle.isEmpty() ? "the records cannot be read or stored yet" : outerObstacle);
+                    shellBlockedReason.isEmpty() ? "the records cannot be read or stored yet" : shellBlockedReason);
         }
-        List<Holdup> holdups = command instanceof QueueCommand.Explain ? explanation.holdups(isAsked, time) : List.of();
-        return new QueueReport(ErrorCode.NONE, "", status(outerObstacle, time), holdups, changedCount);
+        List<BlockingQueueRecord> blockingRecords = command instanceof QueueAdminCommand.Explain
+                ? statusReporter.blockingRecords(isSelected, time)
+                : List.of();
+        return new QueueAdminResult(
+                ErrorCode.NONE, "", status(shellBlockedReason, time), blockingRecords, changedCount);
     }
 
-    private long endPauses(Predicate<OpenRecord> isAsked) {
-        List<OpenRecord> paused = unfinished
+    private long endPauses(Predicate<OpenQueueRecord> isSelected) {
+        List<OpenQueueRecord> paused = unfinished
                 .due(Long.MAX_VALUE)
-                .filter(record -> record.state() == OpenRecord.State.PAUSED && isAsked.test(record))
+                .filter(record -> record.state() == OpenQueueRecord.State.PAUSED && isSelected.test(record))
                 .toList();
-        for (OpenRecord record : paused) {
+        for (OpenQueueRecord record : paused) {
             unfinished.wake(record);
             unfinished.noteChanged(record);
         }

@@ -1,6 +1,6 @@
 package io.lograft.broker.queue.redrive;
 
-import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Optional;
@@ -14,7 +14,8 @@ import java.util.Set;
  * @param endOffset -1 if the partition is not begun
  * @param waiting the deleted topics whose letters in this partition were postponed
  */
-public record RedriveCursor(PartitionId letters, Optional<LetterPlace> next, long endOffset, Set<TopicId> waiting) {
+public record RedriveCursor(
+        PartitionId deadLetterPartition, Optional<DeadLetterPosition> next, long endOffset, Set<TopicId> waiting) {
     public RedriveCursor {
         waiting = Set.copyOf(waiting);
     }

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.redrive;
 
-import io.lograft.broker.queue.Letter;
-import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.DeadLetterPosition;
+import io.lograft.broker.queue.ParsedDeadLetter;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
@@ -21,7 +21,7 @@ public sealed interface RedriveEvent {
      * @param stored with the queue
      * @param committed by the group {@code QUEUE.redrive}, in which clients keep the position if they steer a redrive
      */
-    record Positions(Map<PartitionId, LetterPlace> stored, Map<PartitionId, GroupOffset> committed)
+    record Positions(Map<PartitionId, DeadLetterPosition> stored, Map<PartitionId, GroupOffset> committed)
             implements RedriveEvent {
         /** Returns the offset below which a client has already redriven the dead letters. */
         long offsetMin(PartitionId letters) {
@@ -30,7 +30,7 @@ public sealed interface RedriveEvent {
             return ofGroup == null || (ofGroup.isCopy() && stored.containsKey(letters)) ? 0 : ofGroup.offset();
         }
 
-        boolean havePassed(PartitionId letters, LetterPlace place) {
+        boolean havePassed(PartitionId letters, DeadLetterPosition place) {
             return place.offset() < offsetMin(letters)
                     || (stored.containsKey(letters) && place.isBefore(stored.get(letters)));
         }
@@ -45,9 +45,10 @@ public sealed interface RedriveEvent {
     /**
      * The result of a read. {@code next} is the position after all that was read, including other queues' dead letters.
      */
-    record LettersRead(List<Letter> letters, LetterPlace next, long endOffset) implements RedriveEvent {}
+    record DeadLettersRead(List<ParsedDeadLetter> letters, DeadLetterPosition next, long endOffset)
+            implements RedriveEvent {}
 
-    record Topics(LetterSources topics) implements RedriveEvent {}
+    record Topics(DeadLetterSourceResolver topics) implements RedriveEvent {}
 
     /** The counts are of the partitions that have answered, also if another one has failed. */
     record Offered(long offered, long skipped, Optional<Failed> failure) implements RedriveEvent {}

@@ -26,10 +26,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DeadLetterWriter {
     private static final int LETTERS_MAX = 256;
-    private static final long AGAIN_AFTER_MS = 500;
+    private static final long RETRY_BACKOFF_MS = 500;
 
     /** Compressing a large record takes the loop's time, so it is seldom repeated. */
-    private static final long TOO_LARGE_AGAIN_AFTER_MS = 5_000;
+    private static final long TOO_LARGE_BACKOFF_MS = 5_000;
 
     /** Tried in this order while a letter is too large. Every client reads gzip, but zstd makes some records smaller. */
     private static final List<Compression> CODECS = List.of(Compression.NONE, Compression.GZIP, Compression.ZSTD);
@@ -39,7 +39,7 @@ final class DeadLetterWriter {
             TopicImage topic,
             int partition,
             List<DeadLetter> letters,
-            DeadLetterBatch.Content content,
+            DeadLetterBatchBuilder.Content content,
             Compression codec) {
         Optional<Attempt> withNextCodec() {
             return CODECS.stream()
@@ -50,9 +50,9 @@ final class DeadLetterWriter {
         }
     }
 
-    private final LeaderTerm term;
+    private final QueuePartitionLeadership term;
     private final QueuePartition core;
-    private final DeadLetterBatch batches;
+    private final DeadLetterBatchBuilder batches;
     private final Runnable progressed;
     private boolean isBusy;
     private String failure = "";
@@ -65,12 +65,12 @@ final class DeadLetterWriter {
     /** Up to this sequence the letters go one by one, as the topic has refused them together. */
     private long singleUpTo;
 
-    DeadLetterWriter(LeaderTerm term, QueuePartition core, long incarnation, Runnable progressed) {
+    DeadLetterWriter(QueuePartitionLeadership term, QueuePartition core, long incarnation, Runnable progressed) {
         this.term = term;
         this.core = core;
         this.progressed = progressed;
-        this.batches =
-                DeadLetterBatch.of(term.queue, term.partition.topicPartition(), term.partition.id(), incarnation);
+        this.batches = DeadLetterBatchBuilder.of(
+                term.queue, term.partition.topicPartition(), term.partition.id(), incarnation);
     }
 
     void flush(String topicName) {
@@ -87,23 +87,23 @@ final class DeadLetterWriter {
         ClusterImage image = term.image();
         TopicImage topic = image.topic(topicName).orElse(null);
         if (topic == null) {
-            rest("the topic '" + topicName + "' does not exist");
+            backOff("the topic '" + topicName + "' does not exist");
         } else if (!QueueSettingTable.TAKES_DEAD_LETTERS
                 .ofTopic(topic.configs())
                 .orElse(false)) {
-            rest("the topic '" + topicName + "' lacks the setting " + QueueSettingTable.TAKES_DEAD_LETTERS.topicKey()
+            backOff("the topic '" + topicName + "' lacks the setting " + QueueSettingTable.TAKES_DEAD_LETTERS.topicKey()
                     + "=true");
         } else if (!term.context
                 .settings()
-                .allowsLettersFrom(
+                .allowsDeadLettersFrom(
                         image, term.queue, term.partition.topicPartition().topic())) {
-            rest(
+            backOff(
                     "the user who chose '" + topicName
                             + "' may not read this topic. Choose it again as a user who may, with lograft queue alter --dead-letter");
         } else {
             boolean copies = term.context.settings().of(image, term.queue, QueueSettingTable.SHARE_DEAD_LETTER_COPY);
-            DeadLetterBatch.Content content =
-                    copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED;
+            DeadLetterBatchBuilder.Content content =
+                    copies ? DeadLetterBatchBuilder.Content.WHOLE : DeadLetterBatchBuilder.Content.NOT_WANTED;
             OptionalInt target = core.routeDeadLetters(
                     letters, term.partition.id().partition(), topic.partitions().size());
             // Without a target, the write that it waits for brings the next round.
@@ -118,20 +118,20 @@ final class DeadLetterWriter {
                 attempt.content(),
                 attempt.codec(),
                 term.loop.clock().wallMs());
-        AskAboutQueueRequest request = QueueMessages.about(
+        AskAboutQueueRequest request = QueuePeerMessageCodec.requestFor(
                         term.queue, new PartitionId(attempt.topic().id(), attempt.partition()))
                 .setDeadLetters(UnsafeByteOperations.unsafeWrap(batch))
                 .build();
         CompletableFuture<AskAboutQueueResponse> answer = batch.length > RecordSettingTable.BATCH_BYTES_LIMIT
                 ? CompletableFuture.completedFuture(
-                        QueueMessages.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
-                : term.context.peers().askLeader(request);
-        term.when(answer, response -> answered(attempt, batch.length, response));
+                        QueuePeerMessageCodec.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
+                : term.context.peers().sendToLeader(request);
+        term.when(answer, response -> onResponse(attempt, batch.length, response));
     }
 
-    private void answered(Attempt attempt, int sizeBytes, AskAboutQueueResponse answer) {
+    private void onResponse(Attempt attempt, int sizeBytes, AskAboutQueueResponse answer) {
         List<DeadLetter> letters = attempt.letters();
-        ErrorCode code = QueueMessages.error(answer);
+        ErrorCode code = QueuePeerMessageCodec.error(answer);
         long last = letters.getLast().sequence();
         if (code == ErrorCode.NONE) {
             core.deadLettersWritten(last);
@@ -148,7 +148,7 @@ final class DeadLetterWriter {
         } else if (code == ErrorCode.RECORD_TOO_LARGE) {
             attempt.withNextCodec().ifPresentOrElse(this::send, () -> setAside(attempt, sizeBytes));
         } else {
-            rest(answer.getFailure().getMessage());
+            backOff(answer.getFailure().getMessage());
         }
     }
 
@@ -161,7 +161,7 @@ final class DeadLetterWriter {
     private void planRetry() {
         if (!isRetryPlanned && core.hasDeadLettersAside()) {
             isRetryPlanned = true;
-            term.after(TOO_LARGE_AGAIN_AFTER_MS, () -> {
+            term.after(TOO_LARGE_BACKOFF_MS, () -> {
                 isRetryPlanned = false;
                 core.retryDeadLetters();
                 progressed.run();
@@ -179,10 +179,10 @@ final class DeadLetterWriter {
                         + attempt.topic().name() + "'. Raise its " + RecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
     }
 
-    private void rest(String why) {
+    private void backOff(String why) {
 
         failure = "dead letters cannot be written, and their records stay in the queue: " + why;
-        term.after(AGAIN_AFTER_MS, this::resume);
+        term.after(RETRY_BACKOFF_MS, this::resume);
     }
 
     private void resume() {
@@ -199,7 +199,7 @@ final class DeadLetterWriter {
     }
 
     /** Returns why dead letters cannot be written, or empty if nothing has failed. */
-    String obstacle() {
+    String blockedReason() {
         return failure.isEmpty() && core.hasDeadLettersAside() ? oversize : failure;
     }
 }

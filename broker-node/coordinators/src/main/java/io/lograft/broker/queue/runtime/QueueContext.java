@@ -12,12 +12,12 @@ import java.util.function.Supplier;
  */
 record QueueContext(
         Supplier<ClusterImage> image,
-        QueueLeaders.Local local,
-        QueueSettings settings,
-        QueuePeers peers,
-        QueueMemory memory,
+        BrokerQueueService.Local local,
+        QueueSettingsResolver settings,
+        QueuePeerClient peers,
+        QueueMemoryBudget memory,
         ConcurrentMap<String, QueueScheduler> schedulers,
-        QueueLeaders.TopicAdditions additions) {
+        BrokerQueueService.TopicAdditions additions) {
 
     EventLoop loopOf(String queue) {
         return local.loops().loopForKey(queue);

@@ -1,6 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.InternalTopic;
@@ -26,7 +26,7 @@ record QueueDeletion(QueueContext context, String queue) {
 
     /** Deletes the queue's state for these topics. */
     CompletableFuture<AskAboutQueueResponse> ofTopics(List<String> names) {
-        return then(delete(partitionsOf(names)), () -> forget(names));
+        return then(delete(partitionsOf(names)), () -> unregisterTopics(names));
     }
 
     /**
@@ -43,12 +43,12 @@ record QueueDeletion(QueueContext context, String queue) {
                 .orElse(0);
         List<CompletableFuture<AskAboutQueueResponse>> shards =
                 IntStream.range(0, shardCount).mapToObj(this::deleteIn).toList();
-        return then(then(all(shards), this::removePositions), () -> forget(names));
+        return then(then(all(shards), this::removePositions), () -> unregisterTopics(names));
     }
 
     private CompletableFuture<AskAboutQueueResponse> deleteIn(int shard) {
         return context.peers()
-                .askStoreAgain(QueueMessages.about(queue)
+                .sendToStoreWithRetries(QueuePeerMessageCodec.requestFor(queue)
                         .setPartition(shard)
                         .setListState(true)
                         .build())
@@ -56,7 +56,7 @@ record QueueDeletion(QueueContext context, String queue) {
                         ? CompletableFuture.completedFuture(listed)
                         : delete(listed.getStateKeysList().stream()
                                 .map(key -> new PartitionId(
-                                        RedriveMessages.topicId(key.getTopicId()), key.getPartition()))));
+                                        RedriveMessageCodec.topicId(key.getTopicId()), key.getPartition()))));
     }
 
     private Stream<PartitionId> partitionsOf(List<String> names) {
@@ -81,41 +81,42 @@ record QueueDeletion(QueueContext context, String queue) {
 
     /** A leader must drop what it has loaded. A deleted topic has none, so its state is removed at the store. */
     private CompletableFuture<AskAboutQueueResponse> delete(PartitionId partition) {
-        AskAboutQueueRequest.Builder request = QueueMessages.about(queue, partition);
+        AskAboutQueueRequest.Builder request = QueuePeerMessageCodec.requestFor(queue, partition);
         return context.image().get().partition(partition).isPresent()
                 ? context.peers()
-                        .askLeader(request.setCommand(QueueMessages.message(new QueueCommand.Delete()))
+                        .sendToLeader(request.setCommand(QueuePeerMessageCodec.message(new QueueAdminCommand.Delete()))
                                 .build())
                 : context.peers()
-                        .askStoreAgain(request.setReset(QueueReset.newBuilder().setLeaderEpoch(Integer.MAX_VALUE))
-                                .build());
+                        .sendToStoreWithRetries(
+                                request.setReset(QueueReset.newBuilder().setLeaderEpoch(Integer.MAX_VALUE))
+                                        .build());
     }
 
     private CompletableFuture<AskAboutQueueResponse> removePositions() {
         return context.peers()
-                .askStoreAgain(QueueMessages.about(queue)
+                .sendToStoreWithRetries(QueuePeerMessageCodec.requestFor(queue)
                         .setChangePositions(QueuePositionsChange.newBuilder().setRemoveAll(true))
                         .build());
     }
 
     /** Removes these names from the queue's topics. The response lists the remaining ones. */
-    CompletableFuture<AskAboutQueueResponse> forget(List<String> names) {
+    CompletableFuture<AskAboutQueueResponse> unregisterTopics(List<String> names) {
         return context.peers()
-                .askStoreAgain(QueueMessages.about(queue)
+                .sendToStoreWithRetries(QueuePeerMessageCodec.requestFor(queue)
                         .setForget(QueueTopicNames.newBuilder().addAllNames(names))
                         .build());
     }
 
     private static CompletableFuture<AskAboutQueueResponse> then(
             CompletableFuture<AskAboutQueueResponse> first, Supplier<CompletableFuture<AskAboutQueueResponse>> next) {
-        return first.thenCompose(answer -> answer.hasFailure() ? first : next.get());
+        return first.thenCompose(response -> response.hasFailure() ? first : next.get());
     }
 
     /** Waits for all responses, and returns the first failure, if any. */
     private static CompletableFuture<AskAboutQueueResponse> all(
-            List<CompletableFuture<AskAboutQueueResponse>> answers) {
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(done -> answers.stream()
+            List<CompletableFuture<AskAboutQueueResponse>> responses) {
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                .thenApply(done -> responses.stream()
                         .map(CompletableFuture::join)
                         .filter(AskAboutQueueResponse::hasFailure)
                         .findFirst()

@@ -1,18 +1,18 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.queue.ChosenLetters;
-import io.lograft.broker.queue.DeadRecord;
-import io.lograft.broker.queue.Letter;
-import io.lograft.broker.queue.LettersTaken;
-import io.lograft.broker.queue.OffsetSpan;
+import io.lograft.broker.queue.DeadRecordReference;
+import io.lograft.broker.queue.ParsedDeadLetter;
+import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.QueueTime;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.RedriveCounts;
+import io.lograft.broker.queue.SelectedDeadLetters;
 import io.lograft.broker.queue.partition.QueuePartition;
-import io.lograft.broker.queue.store.LetterPositions;
+import io.lograft.broker.queue.store.DeadLetterPositionCodec;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -37,11 +37,11 @@ final class QueuePartitionRuntime {
     private static final long GIVE_UP_FOR_MS = 2_000;
 
     final QueuePartition core;
-    final StateWriter writer;
+    final QueueStateWriter writer;
     private final PartitionRuntime partition;
     private final EventLoop loop;
-    private final QueueMemory memory;
-    private final CachedLog log;
+    private final QueueMemoryBudget memory;
+    private final CachingQueueLog log;
     private final DeadLetterWriter deadLetters;
 
     /** Until then a former leader's leases may run, if no worker has come yet. */
@@ -56,19 +56,20 @@ final class QueuePartitionRuntime {
     private long giveUpUntilMs = Long.MIN_VALUE;
     private long givenUpCount;
 
-    /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
-    QueuePartitionRuntime(LeaderTerm term, StateLoading.Loaded loaded, QueuePolicy policy, Runnable wake) {
+    /** Throws as {@link QueueStateHeader#decode} does. {@code wake} is called when there may be something new to do. */
+    QueuePartitionRuntime(
+            QueuePartitionLeadership term, QueueStateLoader.Loaded loaded, QueuePolicy policy, Runnable wake) {
         partition = term.partition;
         loop = term.loop;
         memory = term.context.memory();
-        log = new CachedLog(term.context, term.partition, term.epoch, term.loop, wake);
+        log = new CachingQueueLog(term.context, term.partition, term.epoch, term.loop, wake);
         core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
-        core.cutAt(loaded.cutOffset());
-        core.loadRedriven(LetterPositions.progress(loaded.stored().getRedrivenList()));
-        writer = new StateWriter(term, core, loaded.stored(), wake);
+        core.truncateTo(loaded.cutOffset());
+        core.loadRedriven(DeadLetterPositionCodec.progress(loaded.stored().getRedrivenList()));
+        writer = new QueueStateWriter(term, core, loaded.stored(), wake);
         deadLetters = new DeadLetterWriter(term, core, loaded.stored().getIncarnation(), wake);
         formerLeasesEndMs = loaded.isTakenOver() ? term.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
-        formerProofEndMs = loop.clock().nowMs() + (loaded.isTakenOver() ? StateWriter.PROOF_MS : 0);
+        formerProofEndMs = loop.clock().nowMs() + (loaded.isTakenOver() ? QueueStateWriter.LEADERSHIP_PROOF_MS : 0);
         leasesFromMs = formerProofEndMs;
     }
 
@@ -76,7 +77,7 @@ final class QueuePartitionRuntime {
      * Returns true while a new leader leases nothing, so that workers can reclaim their records. The first call starts
      * that period, because the state may be loaded before any worker knows the leader.
      */
-    boolean awaitsReclaims(QueueTime time) {
+    boolean awaitsReclaims(QueueClockReading time) {
         if (time.nowMs() < formerLeasesEndMs) {
             formerLeasesEndMs = Long.MIN_VALUE;
             leasesFromMs = Math.max(formerProofEndMs, time.nowMs() + RECLAIM_MS);
@@ -85,32 +86,41 @@ final class QueuePartitionRuntime {
     }
 
     /** Applies a worker's settlements, and answers once they are stored. */
-    void settle(WorkerSession worker, List<Settlement> settlements, QueueTime time, Consumer<Settled> answer) {
+    void settle(
+            QueueWorkerSession worker,
+            List<QueueSettlement> settlements,
+            QueueClockReading time,
+            Consumer<QueueSettleResult> respond) {
         // If this broker leads again in a new epoch, the worker has had no cause to reclaim.
-        if (worker.kind() == WorkerKind.NATIVE && awaitsReclaims(time) && !worker.isClosed()) {
-            List<OffsetSpan> spans = settlements.stream()
-                    .map(one -> new OffsetSpan(one.first(), one.last()))
+        if (worker.kind() == QueueWorkerKind.NATIVE && awaitsReclaims(time) && !worker.isClosed()) {
+            List<QueueOffsetRange> spans = settlements.stream()
+                    .map(one -> new QueueOffsetRange(one.first(), one.last()))
                     .toList();
             core.reclaim(worker, spans, time);
         }
-        Settled settled = core.settle(worker, settlements, time);
+        QueueSettleResult settled = core.settle(worker, settlements, time);
         // A confirmation is final, so it must not leave while a former leader may still deliver the record.
-        answerAfterWrite(settled, this::afterFormerLeaders, answer);
+        respondAfterWrite(settled, this::afterFormerLeaders, respond);
     }
 
     /** See {@link QueuePartition#reclaim}. A worker that has left gets no lease. */
-    void reclaim(WorkerSession worker, List<OffsetSpan> offsets, QueueTime time, Consumer<Settled> answer) {
-        Settled settled =
-                worker.isClosed() ? new Settled(ErrorCode.NONE, "", offsets) : core.reclaim(worker, offsets, time);
-        answerAfterWrite(settled, Runnable::run, answer);
+    void reclaim(
+            QueueWorkerSession worker,
+            List<QueueOffsetRange> offsets,
+            QueueClockReading time,
+            Consumer<QueueSettleResult> respond) {
+        QueueSettleResult settled = worker.isClosed()
+                ? new QueueSettleResult(ErrorCode.NONE, "", offsets)
+                : core.reclaim(worker, offsets, time);
+        respondAfterWrite(settled, Runnable::run, respond);
     }
 
-    private void answerAfterWrite(Settled settled, Executor timing, Consumer<Settled> answer) {
+    private void respondAfterWrite(QueueSettleResult settled, Executor timing, Consumer<QueueSettleResult> respond) {
         if (settled.error() != ErrorCode.NONE) {
-            answer.accept(settled);
+            respond.accept(settled);
         } else {
             writer.whenStored((code, message) -> timing.execute(
-                    () -> answer.accept(code == ErrorCode.NONE ? settled : Settled.refused(code, message))));
+                    () -> respond.accept(code == ErrorCode.NONE ? settled : QueueSettleResult.refused(code, message))));
         }
     }
 
@@ -125,14 +135,14 @@ final class QueuePartitionRuntime {
     }
 
     /** Brings the core up to date, before anything is asked of it. */
-    void tick(QueuePolicy policy, QueueTime time) {
+    void tick(QueuePolicy policy, QueueClockReading time) {
         core.configure(policy, memory.countRecords(countedRecords, core.openCount()));
         countedRecords = core.openCount();
-        core.tick(time).forEach((holder, offsets) -> ((WorkerSession) holder).lost(partition.id(), offsets));
+        core.tick(time).forEach((holder, offsets) -> ((QueueWorkerSession) holder).lost(partition.id(), offsets));
     }
 
     /** Starts the writes that are due, and returns in how many milliseconds there is something to do. */
-    long flush(QueuePolicy policy, QueueTime time) {
+    long flush(QueuePolicy policy, QueueClockReading time) {
         log.tick(time.nowMs());
         // The workers of a former leader may still reclaim their records.
         if (time.nowMs() < giveUpUntilMs && !awaitsReclaims(time)) {
@@ -144,28 +154,28 @@ final class QueuePartitionRuntime {
     }
 
     /** Has the next rounds {@link QueuePartition#giveUpBelow give up} records, and answers with the stored progress. */
-    void giveUpBelow(long offset, QueueTime time, Consumer<QueueHold.Answer> answer) {
-        QueueHold.Answer progress = new QueueHold.Answer(core.startOffset(), givenUpCount);
+    void giveUpBelow(long offset, QueueClockReading time, Consumer<QueueRetentionHold.Progress> respond) {
+        QueueRetentionHold.Progress progress = new QueueRetentionHold.Progress(core.startOffset(), givenUpCount);
         if (progress.startOffset() < offset) {
             giveUpBelow = offset;
             giveUpUntilMs = time.nowMs() + GIVE_UP_FOR_MS;
         }
-        writer.whenStored(
-                (code, message) -> answer.accept(code == ErrorCode.NONE ? progress : QueueHold.Answer.UNKNOWN));
+        writer.whenStored((code, message) ->
+                respond.accept(code == ErrorCode.NONE ? progress : QueueRetentionHold.Progress.UNKNOWN));
     }
 
     /** See {@link QueuePartition#redrive}. */
-    Optional<LettersTaken> redrive(PartitionId from, List<Letter> letters, QueueTime time) {
+    Optional<RedriveCounts> redrive(PartitionId from, List<ParsedDeadLetter> letters, QueueClockReading time) {
         return core.redrive(from, letters, origin(), time);
     }
 
     /** See {@link QueuePartition#redriveChosen}. */
-    Optional<LettersTaken> redriveChosen(ChosenLetters chosen, QueueTime time) {
+    Optional<RedriveCounts> redriveChosen(SelectedDeadLetters chosen, QueueClockReading time) {
         return core.redriveChosen(chosen, origin(), time);
     }
 
-    private DeadRecord.Origin origin() {
-        return new DeadRecord.Origin(partition.id().topic(), deadLetters.producerId());
+    private DeadRecordReference.Origin origin() {
+        return new DeadRecordReference.Origin(partition.id().topic(), deadLetters.producerId());
     }
 
     void countSent(int bytes) {
@@ -177,8 +187,8 @@ final class QueuePartitionRuntime {
         return writer.isIdle() && deadLetters.isIdle();
     }
 
-    String obstacle(QueueTime time) {
-        return Stream.of(writer.obstacle(time.nowMs()), log.obstacle(), deadLetters.obstacle())
+    String blockedReason(QueueClockReading time) {
+        return Stream.of(writer.blockedReason(time.nowMs()), log.blockedReason(), deadLetters.blockedReason())
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }

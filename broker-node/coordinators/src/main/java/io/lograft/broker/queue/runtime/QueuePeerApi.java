@@ -2,12 +2,12 @@ package io.lograft.broker.queue.runtime;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
-import io.lograft.broker.queue.service.QueueNames;
+import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.service.ProduceIntake;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.service.ProduceBatchDispatcher;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
@@ -25,12 +25,12 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
 
     private final QueueContext context;
     private final CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store;
-    private final QueueNames queueNames;
+    private final QueueExistenceChecker queueNames;
 
     QueuePeerApi(
             QueueContext context,
             CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store,
-            QueueNames queueNames) {
+            QueueExistenceChecker queueNames) {
         this.context = context;
         this.store = store;
         this.queueNames = queueNames;
@@ -38,10 +38,10 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
 
     @Override
     public void askAboutQueue(AskAboutQueueRequest request, StreamObserver<AskAboutQueueResponse> responses) {
-        Responder.answerLater(responses, answer(request));
+        GrpcUnaryResponder.respondLater(responses, handle(request));
     }
 
-    private CompletableFuture<AskAboutQueueResponse> answer(AskAboutQueueRequest request) {
+    private CompletableFuture<AskAboutQueueResponse> handle(AskAboutQueueRequest request) {
         // The asking broker may have seen the upgrade first.
         if (!InternalTopic.QUEUES.isReservedIn(context.image().get().metadataVersion())) {
             return refuse(ErrorCode.UNAVAILABLE, InternalTopic.QUEUES.refusalBeforeUpgrade());
@@ -57,62 +57,62 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
     }
 
     private static CompletableFuture<AskAboutQueueResponse> refuse(ErrorCode code, String message) {
-        return CompletableFuture.completedFuture(QueueMessages.refusal(code, message));
+        return CompletableFuture.completedFuture(QueuePeerMessageCodec.refusal(code, message));
     }
 
     /** Routes a well-formed request to its handler. Requests from this broker enter here. */
     CompletableFuture<AskAboutQueueResponse> dispatch(AskAboutQueueRequest request) {
-        CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
+        CompletableFuture<AskAboutQueueResponse> response = new CompletableFuture<>();
         if (request.hasDeadLetters()) {
-            appendDeadLetters(request, answer);
+            appendDeadLetters(request, response);
         } else if (request.hasReadLetters()) {
-            return new LetterReading(context, context.loopOf(request.getQueue()), request).begin();
+            return new RedriveDeadLetterReader(context, context.loopOf(request.getQueue()), request).begin();
         } else if (request.hasOfferLetters()) {
-            QueueScheduler.execute(context, request.getQueue(), new LetterOffer(request, answer)::run);
+            QueueScheduler.execute(context, request.getQueue(), new RedriveOfferHandler(request, response)::run);
         } else if (request.hasCheckName()) {
             return queueNames
                     .check()
                     .apply(request.getQueue())
-                    .thenApply(absence -> absence.map(why -> QueueMessages.refusal(why.code(), why.message()))
+                    .thenApply(absence -> absence.map(why -> QueuePeerMessageCodec.refusal(why.code(), why.message()))
                             .orElseGet(AskAboutQueueResponse::getDefaultInstance));
         } else if (request.hasReminder()) {
             QueueScheduler.execute(
-                    context, request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));
-            answer.complete(AskAboutQueueResponse.getDefaultInstance());
+                    context, request.getQueue(), queue -> queue.remind(QueuePeerMessageCodec.partition(request)));
+            response.complete(AskAboutQueueResponse.getDefaultInstance());
         } else if (request.hasCommand()) {
-            QueueMessages.command(request.getCommand())
+            QueuePeerMessageCodec.command(request.getCommand())
                     .ifPresentOrElse(
                             command -> QueueScheduler.execute(
                                     context,
                                     request.getQueue(),
-                                    queue -> new LeaderCommands(
+                                    queue -> new QueueAdminCommandHandler(
                                                     queue,
-                                                    QueueMessages.partition(request),
-                                                    report -> answer.complete(QueueMessages.message(report)))
+                                                    QueuePeerMessageCodec.partition(request),
+                                                    report -> response.complete(QueuePeerMessageCodec.message(report)))
                                             .run(command)),
-                            () -> answer.complete(
-                                    QueueMessages.refusal(ErrorCode.INVALID_REQUEST, "the command is unknown")));
+                            () -> response.complete(QueuePeerMessageCodec.refusal(
+                                    ErrorCode.INVALID_REQUEST, "the command is unknown")));
         } else {
             return store.handleAsOfNow(request, new CompletableFuture<>());
         }
-        return answer;
+        return response;
     }
 
-    private void appendDeadLetters(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
-        ProduceIntake.Batch batch = new ProduceIntake.Batch(
-                QueueMessages.partition(request),
+    private void appendDeadLetters(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> response) {
+        ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
+                QueuePeerMessageCodec.partition(request),
                 ByteBuffer.wrap(request.getDeadLetters().toByteArray()),
                 RequiredAcks.ALL,
                 DEAD_LETTERS_WITHIN_MS,
                 -1,
                 SentSequences.NONE,
                 Optional.empty());
-        new ProduceIntake(context.local().intakes(), request.getPartition(), () -> {})
+        new ProduceBatchDispatcher(context.local().intakes(), request.getPartition(), () -> {})
                 .accept(
                         batch,
-                        (outcome, timeMs) -> answer.complete(
+                        (outcome, timeMs) -> response.complete(
                                 outcome instanceof ProduceOutcome.Refused refused
-                                        ? QueueMessages.refusal(refused.code(), refused.message())
+                                        ? QueuePeerMessageCodec.refusal(refused.code(), refused.message())
                                         : AskAboutQueueResponse.getDefaultInstance()));
     }
 }

@@ -1,12 +1,12 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.QueueTime;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReadView;
-import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -33,9 +33,9 @@ final class QueueScheduler {
     private final QueueContext context;
     private final String name;
     private final EventLoop loop;
-    private final Map<PartitionId, LeaderTerm> partitions = new LinkedHashMap<>();
-    private final WaitingWorkers waiting;
-    private final AtomicBoolean isRoundAsked = new AtomicBoolean();
+    private final Map<PartitionId, QueuePartitionLeadership> partitions = new LinkedHashMap<>();
+    private final WaitingQueueWorkers waiting;
+    private final AtomicBoolean isRoundScheduled = new AtomicBoolean();
     private long policyIndex = Long.MIN_VALUE;
     private QueuePolicy policy;
     private long timerDueMs = Long.MAX_VALUE;
@@ -44,7 +44,7 @@ final class QueueScheduler {
         this.context = context;
         this.name = name;
         this.loop = context.loopOf(name);
-        this.waiting = new WaitingWorkers(this, loop);
+        this.waiting = new WaitingQueueWorkers(this, loop);
     }
 
     /** Runs work with the scheduler of this queue, on its loop. Any thread. */
@@ -63,12 +63,12 @@ final class QueueScheduler {
         return name;
     }
 
-    WaitingWorkers waiting() {
+    WaitingQueueWorkers waiting() {
         return waiting;
     }
 
-    QueueTime time() {
-        return new QueueTime(loop.clock().nowMs(), loop.clock().wallMs());
+    QueueClockReading time() {
+        return new QueueClockReading(loop.clock().nowMs(), loop.clock().wallMs());
     }
 
     QueuePolicy policy() {
@@ -81,36 +81,37 @@ final class QueueScheduler {
     }
 
     /** The partition, if this broker leads it; otherwise tells why not. */
-    Optional<LeaderTerm> find(PartitionId id, Consumer<Failure> refused) {
-        LeaderTerm known = partitions.get(id);
+    Optional<QueuePartitionLeadership> find(PartitionId id, Consumer<Failure> refused) {
+        QueuePartitionLeadership known = partitions.get(id);
         if (known != null && !known.isOver()) {
             return Optional.of(known);
         }
         PartitionRuntime replica =
                 context.local().intakes().partitions().find(id).orElse(null);
-        ReadView view = replica == null ? null : replica.view();
+        ReplicaReadView view = replica == null ? null : replica.view();
         if (view == null || !view.isLeader()) {
-            Leaderships.Absence absence =
-                    context.local().intakes().leaderships().absence(id);
-            refused.accept(new Failure(absence.code(), absence.message()));
+            PartitionLeaderLookup.NotLeaderError notLeader =
+                    context.local().intakes().leaderLookup().notLeaderError(id);
+            refused.accept(new Failure(notLeader.code(), notLeader.message()));
             return Optional.empty();
         }
-        LeaderTerm made = new LeaderTerm(context, name, replica, view.leaderEpoch(), this::wake);
+        QueuePartitionLeadership made =
+                new QueuePartitionLeadership(context, name, replica, view.leaderEpoch(), this::wake);
         partitions.put(id, made);
         return Optional.of(made);
     }
 
-    /** Runs work on the partition's state once that is loaded. See {@link LeaderTerm#whenLoaded}. */
+    /** Runs work on the partition's state once that is loaded. See {@link QueuePartitionLeadership#whenLoaded}. */
     void withState(
             PartitionId id,
             boolean starts,
-            BiConsumer<QueuePartitionRuntime, QueueTime> work,
+            BiConsumer<QueuePartitionRuntime, QueueClockReading> work,
             Consumer<Failure> refused) {
         find(id, refused).ifPresent(partition -> {
             partition.use(starts, time());
             partition.whenLoaded(
                     loaded -> {
-                        QueueTime time = time();
+                        QueueClockReading time = time();
                         loaded.tick(policy(), time);
                         work.accept(loaded, time);
                     },
@@ -130,8 +131,8 @@ final class QueueScheduler {
                 .orElse(QueueStatus.NOT_STARTED);
     }
 
-    void release(WorkerSession worker) {
-        QueueTime time = time();
+    void release(QueueWorkerSession worker) {
+        QueueClockReading time = time();
         partitions
                 .values()
                 .forEach(partition -> partition.current().ifPresent(loaded -> loaded.core.release(worker, time)));
@@ -139,14 +140,14 @@ final class QueueScheduler {
 
     /** Drops what is loaded of a partition, as its stored state is replaced. */
     void drop(PartitionId id) {
-        LeaderTerm known = partitions.remove(id);
+        QueuePartitionLeadership known = partitions.remove(id);
         if (known != null && !known.isOver()) {
             known.end(ErrorCode.NOT_LEADER, "it was reset or deleted");
         }
     }
 
     List<QueueMetrics.Sample> samples() {
-        QueueTime time = time();
+        QueueClockReading time = time();
         return partitions.values().stream()
                 .filter(partition -> !partition.isOver())
                 .flatMap(partition -> partition.sample(time).stream())
@@ -155,18 +156,18 @@ final class QueueScheduler {
 
     /** Schedules a round. Callable from any thread. */
     void wake() {
-        if (isRoundAsked.compareAndSet(false, true)) {
+        if (isRoundScheduled.compareAndSet(false, true)) {
             loop.execute(this::round);
         }
     }
 
     private void round() {
-        isRoundAsked.set(false);
-        QueueTime time = time();
-        partitions.values().removeIf(LeaderTerm::isOver);
+        isRoundScheduled.set(false);
+        QueueClockReading time = time();
+        partitions.values().removeIf(QueuePartitionLeadership::isOver);
         partitions.values().forEach(partition -> partition.current().ifPresent(loaded -> loaded.tick(policy(), time)));
         long nextInMs = Math.min(ROUND_MS_MAX, waiting.serve(time));
-        for (LeaderTerm partition : partitions.values()) {
+        for (QueuePartitionLeadership partition : partitions.values()) {
             if (partition.current().isPresent()) {
                 nextInMs = Math.min(nextInMs, partition.current().get().flush(policy(), time));
                 partition.unloadIfIdle(time);

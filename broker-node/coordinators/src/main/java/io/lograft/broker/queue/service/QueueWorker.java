@@ -1,10 +1,10 @@
 package io.lograft.broker.queue.service;
 
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ public interface QueueWorker {
     interface Listener {
         Listener NONE = (partition, offsets) -> {};
 
-        void leasesLost(PartitionId partition, List<OffsetSpan> offsets);
+        void leasesLost(PartitionId partition, List<QueueOffsetRange> offsets);
     }
 
     /**
@@ -28,7 +28,7 @@ public interface QueueWorker {
      * request's wait time. A session has at most one waiting call of this method or {@link #awaitWork}; a new one
      * completes the old one empty.
      */
-    CompletableFuture<List<Acquired>> acquire(Demand demand);
+    CompletableFuture<List<QueueAcquireResult>> acquire(QueueAcquireRequest demand);
 
     /**
      * Leases nothing, and completes with the partitions that have work or an error; {@link #acquire} then tells which.
@@ -44,13 +44,13 @@ public interface QueueWorker {
      *
      * @param settlements in ascending order, without overlaps
      */
-    CompletableFuture<Settled> settle(PartitionId partition, List<Settlement> settlements);
+    CompletableFuture<QueueSettleResult> settle(PartitionId partition, List<QueueSettlement> settlements);
 
     /**
      * Reclaims leases that a former leader granted. A new leader leases nothing in its first second, to leave time for
      * this. The result lists the offsets that could not be leased.
      */
-    CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets);
+    CompletableFuture<QueueSettleResult> reclaim(PartitionId partition, List<QueueOffsetRange> offsets);
 
     /** Ends the waiting call, and releases the records that this session holds. Their attempts count. */
     CompletableFuture<Void> close();

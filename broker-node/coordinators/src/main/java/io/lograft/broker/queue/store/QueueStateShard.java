@@ -2,11 +2,11 @@ package io.lograft.broker.queue.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.coordinator.ShardCore;
-import io.lograft.broker.coordinator.ShardRecord;
-import io.lograft.broker.coordinator.ShardTurn;
-import io.lograft.broker.queue.partition.QueueHead;
-import io.lograft.broker.queue.partition.StoredPage;
+import io.lograft.broker.coordinator.CoordinatorCallContext;
+import io.lograft.broker.coordinator.CoordinatorCore;
+import io.lograft.broker.coordinator.CoordinatorRecord;
+import io.lograft.broker.queue.partition.DecodedQueueStatePage;
+import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -40,7 +40,7 @@ import java.util.function.Function;
  *
  * <p>Owned by: the shard's loop.
  */
-public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, AskAboutQueueResponse> {
+public final class QueueStateShard implements CoordinatorCore<AskAboutQueueRequest, AskAboutQueueResponse> {
     private static final int READ_BYTES = 1 << 20;
     private static final long REMIND_EVERY_MS = 5_000;
     private static final long REMIND_ALL_EVERY_MS = 60_000;
@@ -72,17 +72,17 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     /**
      * A queue has finished all records of the partition below this offset.
      *
-     * @param letterEpoch if present, the partition has the queue's dead letters instead, and those before this place are
-     *     redriven
+     * @param deadLetterEpoch if present, the partition has the queue's dead letters instead, and those before this
+     *     place are redriven
      * @param lastEpoch the queue has seen no record of a later leader epoch
      */
-    public record Start(String queue, PartitionId partition, long offset, OptionalInt letterEpoch, int lastEpoch) {
+    public record Start(String queue, PartitionId partition, long offset, OptionalInt deadLetterEpoch, int lastEpoch) {
         public Start(String queue, PartitionId partition, long offset, int lastEpoch) {
             this(queue, partition, offset, OptionalInt.empty(), lastEpoch);
         }
     }
 
-    private final StoredQueues stored = new StoredQueues();
+    private final QueueStateRecordIndex stored = new QueueStateRecordIndex();
     private final Deletions deletions;
     private final PartitionLeaders leaders;
     private long remindAtMs;
@@ -97,19 +97,19 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     }
 
     @Override
-    public void replay(ShardRecord record) throws IOException {
+    public void replay(CoordinatorRecord record) throws IOException {
         stored.apply(QueueLogKey.parseFrom(record.key()), record.value());
     }
 
     @Override
-    public void loaded(ShardTurn<AskAboutQueueResponse> turn) {
+    public void loaded(CoordinatorCallContext<AskAboutQueueResponse> turn) {
         remindAtMs = turn.nowMs() + REMIND_EVERY_MS;
         remindAllAtMs = remindAtMs;
         sweep(turn);
     }
 
     /** Removes the state of deleted topics, and the pages that a crash during a reset has left. */
-    public void sweep(ShardTurn<AskAboutQueueResponse> turn) {
+    public void sweep(CoordinatorCallContext<AskAboutQueueResponse> turn) {
         stored.heads().forEach((key, head) -> {
             if (deletions.isDeleted(key.getTopicId(), head.getMetadataIndex())) {
                 turn.append(List.of(change(key, ByteString.EMPTY)));
@@ -135,7 +135,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         stored.positions()
                 .forEach((key, position) -> starts.add(new Start(
                         key.getQueue(),
-                        LetterPositions.partition(position),
+                        DeadLetterPositionCodec.partition(position),
                         position.getOffset(),
                         OptionalInt.of(position.getLeaderEpoch()),
                         position.getLeaderEpoch())));
@@ -167,14 +167,15 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
 
     private Start startOf(QueueLogKey key, PartitionId partition, QueueHeadValue head) {
         Map.Entry<Long, ByteString> first =
-                stored.pages(StoredQueues.pagesKey(key, head)).firstEntry();
+                stored.pages(QueueStateRecordIndex.pagesKey(key, head)).firstEntry();
         try {
-            QueueHead state = QueueHead.decode(head.getState().asReadOnlyByteBuffer());
+            QueueStateHeader state = QueueStateHeader.decode(head.getState().asReadOnlyByteBuffer());
             long offset = first == null
                     ? state.next()
                     : Math.min(
                             state.next(),
-                            StoredPage.decode(first.getKey(), first.getValue().asReadOnlyByteBuffer())
+                            DecodedQueueStatePage.decode(
+                                            first.getKey(), first.getValue().asReadOnlyByteBuffer())
                                     .firstOffset());
             return new Start(
                     key.getQueue(),
@@ -188,28 +189,31 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     }
 
     @Override
-    public void handle(long requestId, AskAboutQueueRequest request, ShardTurn<AskAboutQueueResponse> turn) {
+    public void handle(
+            long requestId, AskAboutQueueRequest request, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         QueueLogKey key = QueueLogKey.newBuilder()
                 .setQueue(request.getQueue())
                 .setTopicId(request.getTopicId())
                 .setPartition(request.getPartition())
                 .build();
-        AskAboutQueueResponse answer = switch (request.getKindCase()) {
+        AskAboutQueueResponse response = switch (request.getKindCase()) {
             case LOAD -> load(key, request.getLoad(), turn);
             case READ_PAGES -> readPages(key, request.getReadPages());
             case WRITE -> write(key, request.getWrite(), turn);
             case RESET -> reset(key, request.getReset(), turn);
-            case ENROL -> enrol(request.getQueue(), request.getEnrol(), turn);
-            case FORGET -> forget(request.getQueue(), request.getForget().getNamesList(), turn);
+            case ENROL -> registerTopic(request.getQueue(), request.getEnrol(), turn);
+            case FORGET ->
+                unregisterTopics(request.getQueue(), request.getForget().getNamesList(), turn);
             case CHANGE_POSITIONS -> changePositions(request.getQueue(), request.getChangePositions(), turn);
             case LIST_STATE -> listState(request.getQueue());
             case COMMAND, DEAD_LETTERS, REMINDER, CHECK_NAME, READ_LETTERS, OFFER_LETTERS, KIND_NOT_SET ->
-                StoreQuestions.KIND.refusal(ErrorCode.INVALID_REQUEST, "that is no question for the store");
+                QueueStateRequestRouter.KIND.refusal(ErrorCode.INVALID_REQUEST, "that is no question for the store");
         };
-        turn.reply(requestId, answer);
+        turn.reply(requestId, response);
     }
 
-    private AskAboutQueueResponse load(QueueLogKey key, QueueLoad load, ShardTurn<AskAboutQueueResponse> turn) {
+    private AskAboutQueueResponse load(
+            QueueLogKey key, QueueLoad load, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         Optional<QueueHeadValue> former = stored.head(key);
         if (former.isEmpty() && !load.getCreates()) {
             return DONE;
@@ -248,20 +252,22 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     }
 
     private AskAboutQueueResponse.Builder pages(QueueLogKey key, QueueHeadValue head, long fromPage) {
-        AskAboutQueueResponse.Builder answer = AskAboutQueueResponse.newBuilder();
+        AskAboutQueueResponse.Builder response = AskAboutQueueResponse.newBuilder();
         int bytes = 0;
-        for (var page :
-                stored.pages(StoredQueues.pagesKey(key, head)).tailMap(fromPage).entrySet()) {
+        for (var page : stored.pages(QueueStateRecordIndex.pagesKey(key, head))
+                .tailMap(fromPage)
+                .entrySet()) {
             if (bytes >= READ_BYTES) {
-                return answer.setHasMorePages(true);
+                return response.setHasMorePages(true);
             }
-            answer.addPages(QueuePage.newBuilder().setNumber(page.getKey()).setContent(page.getValue()));
+            response.addPages(QueuePage.newBuilder().setNumber(page.getKey()).setContent(page.getValue()));
             bytes += page.getValue().size();
         }
-        return answer;
+        return response;
     }
 
-    private AskAboutQueueResponse write(QueueLogKey key, QueueWrite write, ShardTurn<AskAboutQueueResponse> turn) {
+    private AskAboutQueueResponse write(
+            QueueLogKey key, QueueWrite write, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         QueueHeadValue head = stored.head(key).orElse(null);
         if (head == null || head.getFence() != write.getFence() || write.getNumber() > head.getWriteCount() + 1) {
             return fenced();
@@ -269,8 +275,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         if (write.getNumber() <= head.getWriteCount()) {
             return DONE;
         }
-        QueueLogKey pagesKey = StoredQueues.pagesKey(key, head);
-        List<ShardRecord> records = new ArrayList<>();
+        QueueLogKey pagesKey = QueueStateRecordIndex.pagesKey(key, head);
+        List<CoordinatorRecord> records = new ArrayList<>();
         for (QueuePage page : write.getPagesList()) {
             // A page that was opened and finished between two writes needs no tombstone.
             if (!page.getContent().isEmpty() || stored.pages(pagesKey).containsKey(page.getNumber())) {
@@ -285,11 +291,12 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 .addAllRedriven(write.getRedrivenList())
                 .build();
         records.add(change(key, written.toByteString()));
-        turn.appendWhole(records);
+        turn.appendAtomically(records);
         return DONE;
     }
 
-    private AskAboutQueueResponse reset(QueueLogKey key, QueueReset reset, ShardTurn<AskAboutQueueResponse> turn) {
+    private AskAboutQueueResponse reset(
+            QueueLogKey key, QueueReset reset, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         Optional<QueueHeadValue> former = stored.head(key);
         if (former.isPresent() && former.get().getLeaderEpoch() > reset.getLeaderEpoch()) {
             return fenced();
@@ -305,18 +312,18 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 .build();
         // The head goes first: the pages may need many batches, and count for nothing once it is written.
         turn.append(List.of(change(key, reset.getState().isEmpty() ? ByteString.EMPTY : head.toByteString())));
-        former.ifPresent(old -> removePages(StoredQueues.pagesKey(key, old), turn));
+        former.ifPresent(old -> removePages(QueueStateRecordIndex.pagesKey(key, old), turn));
         return DONE;
     }
 
-    private void removePages(QueueLogKey pagesKey, ShardTurn<AskAboutQueueResponse> turn) {
+    private void removePages(QueueLogKey pagesKey, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         for (long page : List.copyOf(stored.pages(pagesKey).keySet())) {
             turn.append(List.of(change(pagesKey.toBuilder().setPage(page).build(), ByteString.EMPTY)));
         }
     }
 
-    private AskAboutQueueResponse enrol(
-            String queue, QueueTopicEnrolment enrolment, ShardTurn<AskAboutQueueResponse> turn) {
+    private AskAboutQueueResponse registerTopic(
+            String queue, QueueTopicEnrolment enrolment, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         // The queue may know the topic under the name that it had before a restore.
         QueueTopicValue firstSeen = stored.topics(queue).values().stream()
                 .filter(known -> known.getTopicId().equals(enrolment.getTopic().getTopicId()))
@@ -330,7 +337,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 .build();
     }
 
-    private AskAboutQueueResponse forget(String queue, List<String> names, ShardTurn<AskAboutQueueResponse> turn) {
+    private AskAboutQueueResponse unregisterTopics(
+            String queue, List<String> names, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         for (String name : names) {
             if (stored.topics(queue).containsKey(name)) {
                 turn.append(List.of(change(topicKey(queue, name), ByteString.EMPTY)));
@@ -343,7 +351,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     }
 
     private AskAboutQueueResponse changePositions(
-            String queue, QueuePositionsChange asked, ShardTurn<AskAboutQueueResponse> turn) {
+            String queue, QueuePositionsChange asked, CoordinatorCallContext<AskAboutQueueResponse> turn) {
         if (asked.getRemoveAll()) {
             positionsOf(queue).keySet().forEach(key -> turn.append(List.of(change(key, ByteString.EMPTY))));
         }
@@ -354,7 +362,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                     .setPartition(position.getPartition())
                     .build();
             QueueLetterPosition former = positionsOf(queue).get(key);
-            if (former == null || LetterPositions.place(former).isBefore(LetterPositions.place(position))) {
+            if (former == null
+                    || DeadLetterPositionCodec.position(former).isBefore(DeadLetterPositionCodec.position(position))) {
                 turn.append(List.of(change(key, position.toByteString())));
             }
         }
@@ -382,18 +391,18 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     }
 
     /** Applies a change, and returns its record. An empty value removes the key. */
-    private ShardRecord change(QueueLogKey key, ByteString value) {
+    private CoordinatorRecord change(QueueLogKey key, ByteString value) {
         Optional<ByteString> present = value.isEmpty() ? Optional.empty() : Optional.of(value);
         try {
             stored.apply(key, present);
         } catch (InvalidProtocolBufferException impossible) {
             throw new IllegalStateException("the store cannot read what it has just encoded", impossible);
         }
-        return new ShardRecord(key.toByteString(), present);
+        return new CoordinatorRecord(key.toByteString(), present);
     }
 
     private static AskAboutQueueResponse fenced() {
-        return StoreQuestions.KIND.refusal(
+        return QueueStateRequestRouter.KIND.refusal(
                 ErrorCode.FENCED_LEADER_EPOCH, "the queue's state was loaded by a later leader, reset or deleted");
     }
 
@@ -402,7 +411,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
      * within its epoch: after a reset, or if a load fails.
      */
     @Override
-    public void tick(ShardTurn<AskAboutQueueResponse> turn) {
+    public void tick(CoordinatorCallContext<AskAboutQueueResponse> turn) {
         boolean isForAll = turn.nowMs() >= remindAllAtMs;
         remindAtMs = turn.nowMs() + REMIND_EVERY_MS;
         remindAllAtMs = isForAll ? turn.nowMs() + REMIND_ALL_EVERY_MS : remindAllAtMs;

@@ -24,11 +24,11 @@ import java.util.function.Supplier;
 
 /** The gRPC service that handles other brokers' requests about transactions. Thread-safe. */
 final class TransactionPeerApi extends TransactionPeerServiceGrpc.TransactionPeerServiceImplBase {
-    private final PeerAnswers local;
+    private final TransactionPeerRequestHandler local;
     private final EventLoop loop;
     private final Supplier<ClusterImage> image;
 
-    TransactionPeerApi(PeerAnswers local, EventLoop loop, Supplier<ClusterImage> image) {
+    TransactionPeerApi(TransactionPeerRequestHandler local, EventLoop loop, Supplier<ClusterImage> image) {
         this.image = image;
         this.local = local;
         this.loop = loop;
@@ -47,8 +47,11 @@ final class TransactionPeerApi extends TransactionPeerServiceGrpc.TransactionPee
         }
         // With a handler, gRPC drops the answers to a caller that has given up, instead of throwing on the loop.
         ((ServerCallStreamObserver<ConsultResponse>) responses).setOnCancelHandler(() -> {});
-        Gatherer<PeerAnswer> answers = new Gatherer<>(loop, new Responder(responses, request.getQuestionsCount()));
-        local.answer(request.getQuestionsList(), (index, reply) -> answers.add(PeerMessages.answer(index, reply)));
+        EventLoopBatcher<PeerAnswer> answers =
+                new EventLoopBatcher<>(loop, new Responder(responses, request.getQuestionsCount()));
+        local.handle(
+                request.getQuestionsList(),
+                (index, reply) -> answers.add(TransactionPeerMessageCodec.encodeResponse(index, reply)));
     }
 
     /** Followers would refuse a malformed marker, and older brokers would not understand any. */

@@ -2,9 +2,9 @@ package io.lograft.broker.transaction.runtime;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
 import io.lograft.model.PartitionId;
@@ -57,7 +57,7 @@ public final class TransactionRecordCodec {
                     .setStartedAtMs(ended.startedAtMs())
                     .setIsFirstOfEpoch(ended.isFirstOfEpoch())
                     .setIsForced(ended.isForced())
-                    .addAllOwed(values(ended.owed())));
+                    .addAllOwed(values(ended.pendingMarkers())));
         }
         return value.build();
     }
@@ -78,7 +78,7 @@ public final class TransactionRecordCodec {
                 .build();
     }
 
-    private static List<ParticipantValue> values(List<Participant> participants) {
+    private static List<ParticipantValue> values(List<TransactionParticipant> participants) {
         return participants.stream().map(TransactionRecordCodec::value).toList();
     }
 
@@ -91,12 +91,12 @@ public final class TransactionRecordCodec {
                 .toList();
     }
 
-    static ParticipantValue value(Participant participant) {
+    static ParticipantValue value(TransactionParticipant participant) {
         ParticipantValue.Builder value = ParticipantValue.newBuilder();
         switch (participant) {
-            case Participant.Partition(PartitionId id) ->
+            case TransactionParticipant.Partition(PartitionId id) ->
                 value.setTopicId(WireBytes.topicId(id.topic())).setPartition(id.partition());
-            case Participant.Group(String groupId) -> value.setGroupId(groupId);
+            case TransactionParticipant.Group(String groupId) -> value.setGroupId(groupId);
         }
         return value.build();
     }
@@ -158,14 +158,14 @@ public final class TransactionRecordCodec {
                 value.getIsCommit() ? Outcome.COMMIT : Outcome.ABORT);
     }
 
-    private static List<Participant> participants(List<ParticipantValue> values) {
+    private static List<TransactionParticipant> participants(List<ParticipantValue> values) {
         return values.stream().map(TransactionRecordCodec::participant).toList();
     }
 
-    static Participant participant(ParticipantValue value) {
+    static TransactionParticipant participant(ParticipantValue value) {
         return value.getTopicId().isEmpty()
-                ? new Participant.Group(value.getGroupId())
-                : new Participant.Partition(
+                ? new TransactionParticipant.Group(value.getGroupId())
+                : new TransactionParticipant.Partition(
                         new PartitionId(WireBytes.topicId(value.getTopicId()), value.getPartition()));
     }
 }

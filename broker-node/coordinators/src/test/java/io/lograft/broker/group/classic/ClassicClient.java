@@ -1,6 +1,6 @@
 package io.lograft.broker.group.classic;
 
-import io.lograft.broker.group.Bytes;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupRequest.Assignment;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
@@ -12,7 +12,7 @@ import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.MemberIdentity;
-import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.group.OpaqueBytes;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,7 +26,7 @@ final class ClassicClient {
     int generation = -1;
     String protocolType = "consumer";
     List<Protocol> protocols = offer("range:01");
-    Timeouts timeouts = new Timeouts(10_000, 30_000);
+    GroupMemberTimeouts timeouts = new GroupMemberTimeouts(10_000, 30_000);
 
     ClassicClient(String name, GroupHarness group) {
         this.name = name;
@@ -41,8 +41,8 @@ final class ClassicClient {
                 .toList();
     }
 
-    static Bytes bytes(String hex) {
-        return Bytes.of(HexFormat.of().parseHex(hex));
+    static OpaqueBytes bytes(String hex) {
+        return OpaqueBytes.of(HexFormat.of().parseHex(hex));
     }
 
     void joined(Joined joined) {

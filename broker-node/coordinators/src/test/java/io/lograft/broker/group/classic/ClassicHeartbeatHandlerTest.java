@@ -2,7 +2,7 @@ package io.lograft.broker.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.model.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -41,8 +41,8 @@ class ClassicHeartbeatHandlerTest {
 
     @Test
     void aMemberThatIsNotHeardOfForItsSessionIsGone() {
-        a.timeouts = new Timeouts(10_000, 5_000);
-        b.timeouts = new Timeouts(2_000, 5_000);
+        a.timeouts = new GroupMemberTimeouts(10_000, 5_000);
+        b.timeouts = new GroupMemberTimeouts(2_000, 5_000);
         group.becomeStable(a, b);
         group.pass(1_999);
         group.assertDone(b.heartbeat());
@@ -56,7 +56,7 @@ class ClassicHeartbeatHandlerTest {
 
     @Test
     void commitsAndSyncsAreSignsOfLifeToo() {
-        a.timeouts = new Timeouts(2_000, 5_000);
+        a.timeouts = new GroupMemberTimeouts(2_000, 5_000);
         group.becomeStable(a);
         for (int i = 0; i < 3; i++) {
             group.pass(1_500);
@@ -69,7 +69,7 @@ class ClassicHeartbeatHandlerTest {
 
     @Test
     void refusedHeartbeatsAreNone() {
-        b.timeouts = new Timeouts(2_000, 5_000);
+        b.timeouts = new GroupMemberTimeouts(2_000, 5_000);
         group.becomeStable(a, b);
         b.generation = 7;
         for (int i = 0; i < 4; i++) {

@@ -2,10 +2,10 @@ package io.lograft.broker.group.classic;
 
 import io.lograft.broker.group.GoldenScripts;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.Timeouts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -93,9 +93,10 @@ class ClassicScenarioTest {
                 case "instance" -> client.instanceId = option[1];
                 case "protocols" -> client.protocols = ClassicClient.offer(option[1].split(","));
                 case "session" ->
-                    client.timeouts = new Timeouts(Integer.parseInt(option[1]), client.timeouts.rebalanceMs());
+                    client.timeouts =
+                            new GroupMemberTimeouts(Integer.parseInt(option[1]), client.timeouts.rebalanceMs());
                 case "rebalance" ->
-                    client.timeouts = new Timeouts(client.timeouts.sessionMs(), Integer.parseInt(option[1]));
+                    client.timeouts = new GroupMemberTimeouts(client.timeouts.sessionMs(), Integer.parseInt(option[1]));
                 default -> throw new IllegalArgumentException(option[0]);
             }
         }

@@ -1,5 +1,6 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -9,7 +10,6 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -25,7 +25,7 @@ final class Client {
     final String instanceId;
     private final Coordinator coordinator;
     Subscription subscription;
-    Timeouts timeouts = new Timeouts(SESSION_MS, REBALANCE_MS);
+    GroupMemberTimeouts timeouts = new GroupMemberTimeouts(SESSION_MS, REBALANCE_MS);
     int epoch;
     TreeSet<PartitionId> owned = new TreeSet<>();
 

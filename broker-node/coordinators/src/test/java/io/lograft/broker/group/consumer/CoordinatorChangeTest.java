@@ -139,7 +139,7 @@ class CoordinatorChangeTest {
     @Test
     void whatAMemberThatIsAwayLosesIsFreeAtOnce() {
         Client one = Client.withInstance(coordinator, "m1", "i1", "a").join();
-        one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         coordinator.topics(coordinator.topics().without("b"));
         Coordinator other = takenOver(coordinator.topics().with("a", 2));
         assertThat(other.describe().members().getFirst().owned())

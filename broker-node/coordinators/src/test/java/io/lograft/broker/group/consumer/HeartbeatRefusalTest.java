@@ -2,13 +2,13 @@ package io.lograft.broker.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupMemberTimeouts;
+import io.lograft.broker.group.GroupMemberValidator;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.MemberChecks;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Set;
@@ -76,12 +76,16 @@ class HeartbeatRefusalTest {
         refused(subscribing(new Subscription("", List.of(""), "")), ErrorCode.INVALID_TOPIC_NAME, "0");
         refused(subscribing(new Subscription("", List.of("x".repeat(250)), "")), ErrorCode.INVALID_TOPIC_NAME, "250");
         refused(subscribing(new Subscription("best", List.of("a"), "")), ErrorCode.INVALID_REQUEST, "best", "uniform");
-        refused(subscribing(topics(MemberChecks.TOPICS_MAX + 1, "")), ErrorCode.INVALID_REQUEST, "10001", "10000");
+        refused(
+                subscribing(topics(GroupMemberValidator.TOPICS_MAX + 1, "")),
+                ErrorCode.INVALID_REQUEST,
+                "10001",
+                "10000");
         refused(
                 subscribing(topics(1_000, "x".repeat(200))),
                 ErrorCode.INVALID_REQUEST,
-                "" + MemberChecks.TOPIC_CHARACTERS_MAX);
-        assertThat(coordinator.call(subscribing(topics(MemberChecks.TOPICS_MAX, ""))))
+                "" + GroupMemberValidator.TOPIC_CHARACTERS_MAX);
+        assertThat(coordinator.call(subscribing(topics(GroupMemberValidator.TOPICS_MAX, ""))))
                 .isInstanceOf(Assigned.class);
     }
 
@@ -118,15 +122,15 @@ class HeartbeatRefusalTest {
 
     @Test
     void timeouts() {
-        one.timeouts = new Timeouts(999, 0);
+        one.timeouts = new GroupMemberTimeouts(999, 0);
         refused(join(one), ErrorCode.INVALID_SESSION_TIMEOUT, "999", "1000", "1800000");
-        one.timeouts = new Timeouts(1_800_001, 0);
+        one.timeouts = new GroupMemberTimeouts(1_800_001, 0);
         refused(join(one), ErrorCode.INVALID_SESSION_TIMEOUT, "1800001");
-        one.timeouts = new Timeouts(-1, 0);
+        one.timeouts = new GroupMemberTimeouts(-1, 0);
         refused(join(one), ErrorCode.INVALID_SESSION_TIMEOUT, "-1");
-        one.timeouts = new Timeouts(0, -1);
+        one.timeouts = new GroupMemberTimeouts(0, -1);
         refused(join(one), ErrorCode.INVALID_REQUEST, "-1");
-        one.timeouts = new Timeouts(0, 0);
+        one.timeouts = new GroupMemberTimeouts(0, 0);
         one.join();
         coordinator.pass(GroupSettings.DEFAULT.sessionMsDefault() - 1);
         assertThat(coordinator.describe().members()).hasSize(1);
@@ -143,7 +147,7 @@ class HeartbeatRefusalTest {
         }
         refused(join(one), ErrorCode.BUSY, "" + membersMax);
         new Client(coordinator, "n1", "a").join();
-        away.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        away.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         Client.withInstance(coordinator, "back", "i", "a").join();
         assertThat(coordinator.describe().members()).hasSize(membersMax);
     }

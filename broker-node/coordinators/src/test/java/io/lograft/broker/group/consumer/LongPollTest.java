@@ -2,11 +2,11 @@ package io.lograft.broker.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -61,11 +61,11 @@ class LongPollTest {
     void theIntervalIsAThirdOfTheSessionButAtMostThreeSeconds() {
         assertThat(one.told().heartbeatIntervalMs()).isEqualTo(3_000);
         Client two = new Client(coordinator, "m2", "a");
-        two.timeouts = new Timeouts(1_200, 0);
+        two.timeouts = new GroupMemberTimeouts(1_200, 0);
         two.join();
         assertThat(two.told().heartbeatIntervalMs()).isEqualTo(400);
         Client three = new Client(coordinator, "m3", "a");
-        three.timeouts = new Timeouts(60_000, 0);
+        three.timeouts = new GroupMemberTimeouts(60_000, 0);
         three.join();
         assertThat(three.told().heartbeatIntervalMs()).isEqualTo(3_000);
     }
@@ -117,7 +117,7 @@ class LongPollTest {
 
     @Test
     void whoIsRemovedHasItsWaitRefused() {
-        one.timeouts = new Timeouts(Client.SESSION_MS, 1_000);
+        one.timeouts = new GroupMemberTimeouts(Client.SESSION_MS, 1_000);
         one.beat();
         new Client(coordinator, "m2", "a").join();
         one.told();
@@ -126,7 +126,7 @@ class LongPollTest {
         for (int i = 0; i < 10; i++) {
             waiting = one.poll();
             assertThat(coordinator.reply(waiting)).isEmpty();
-            coordinator.pass(HeartbeatHandler.REPEATED_WAIT_MS);
+            coordinator.pass(ConsumerGroupHeartbeatHandler.REPEATED_WAIT_MS);
         }
         assertThat(((Refused) coordinator.reply(waiting).orElseThrow()).code()).isEqualTo(ErrorCode.UNKNOWN_MEMBER);
     }
@@ -137,7 +137,7 @@ class LongPollTest {
         long first = one.poll();
         assertThat(coordinator.reply(first)).isPresent();
         long again = one.poll();
-        coordinator.pass(HeartbeatHandler.REPEATED_WAIT_MS - 1);
+        coordinator.pass(ConsumerGroupHeartbeatHandler.REPEATED_WAIT_MS - 1);
         assertThat(coordinator.reply(again)).isEmpty();
         coordinator.pass(1);
         assertThat(coordinator.reply(again)).isEqualTo(coordinator.reply(first));

@@ -27,7 +27,7 @@ class StaticMemberTest {
     void itsPartitionsAreKeptAndAreItsAgainUnderAnotherId() {
         Set<PartitionId> before = Set.copyOf(one.owned);
         long waiting = two.poll();
-        assertThat(one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE)).isEqualTo(GroupReply.Done.INSTANCE);
+        assertThat(one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY)).isEqualTo(GroupReply.Done.INSTANCE);
         coordinator.pass(Client.SESSION_MS / 3 - 1);
         assertThat(coordinator.reply(waiting)).isEmpty();
         Client back = Client.withInstance(coordinator, "m3", "i1", "a").join();
@@ -114,7 +114,7 @@ class StaticMemberTest {
     @Test
     void thatSurvivesAChangeOfTheCoordinator() {
         Set<PartitionId> before = Set.copyOf(one.owned);
-        one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         coordinator.changeCoordinator();
         assertThat(Client.withInstance(coordinator, "m3", "i1", "a").join().owned)
                 .isEqualTo(before);
@@ -125,7 +125,7 @@ class StaticMemberTest {
     @Test
     void itMayComeBackWithAnotherSubscription() {
         coordinator.topics(coordinator.topics().with("b", 2));
-        one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         Client back = Client.withInstance(coordinator, "m3", "i1");
         back.subscription = new Subscription("", List.of("b"), "");
         back.join();
@@ -139,14 +139,14 @@ class StaticMemberTest {
     @Test
     void itMayComeBackUnderTheSameId() {
         Set<PartitionId> before = Set.copyOf(one.owned);
-        one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         assertThat(one.refusal()).as("it has to join").isEqualTo(ErrorCode.ILLEGAL_GENERATION);
         assertThat(one.join().owned).isEqualTo(before);
     }
 
     @Test
     void afterASessionItsPartitionsAreFree() {
-        one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         coordinator.pass(Client.SESSION_MS - 1);
         assertThat(two.beat().owned).hasSize(2);
         coordinator.pass(1);
@@ -157,7 +157,7 @@ class StaticMemberTest {
 
     @Test
     void whileItIsAwayWhatGoesToOthersGoesAtOnce() {
-        one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         Client three = new Client(coordinator, "m3", "a").join();
         Client four = new Client(coordinator, "m4", "a").join();
         two.settle();
@@ -172,7 +172,7 @@ class StaticMemberTest {
         Client four = new Client(coordinator, "m4", "a").join();
         one.told();
         two.settle();
-        one.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+        one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         three.beat();
         four.beat();
         assertThat(three.owned).hasSize(1);

@@ -2,21 +2,21 @@ package io.lograft.broker.group.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.coordinator.CoordinatorLoop;
+import io.lograft.broker.coordinator.CoordinatorPartition;
 import io.lograft.broker.coordinator.CoordinatorShard;
-import io.lograft.broker.coordinator.ShardLoop;
-import io.lograft.broker.coordinator.ShardPartition;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.host.BareHost;
-import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
@@ -26,7 +26,7 @@ import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
@@ -66,20 +66,20 @@ final class CoordinatorShardTest {
     private final EventLoop metadata = new EventLoop("metadata", Clock.SYSTEM, 1_000, failures::add);
     private final EventLoop groups = new EventLoop("group", Clock.SYSTEM, 1_000, failures::add);
     private final EventLoopGroup loops = new EventLoopGroup("partition", 1, Clock.SYSTEM, 1_000, failures::add);
-    private final Workers storage = new Workers("storage", 1, failures::add);
-    private final Workers flushes = new Workers("flush", 2, failures::add);
+    private final BlockingTaskPool storage = new BlockingTaskPool("storage", 1, failures::add);
+    private final BlockingTaskPool flushes = new BlockingTaskPool("flush", 2, failures::add);
     private final PartitionRegistry registry = new PartitionRegistry();
-    private final ReplicaHost host = host();
-    private GroupBudget budget = GroupBudget.unlimited();
+    private final DirectoryReplicaHost host = host();
+    private GroupCoordinatorMemoryBudget budget = GroupCoordinatorMemoryBudget.unlimited();
 
-    private ReplicaHost host() {
+    private DirectoryReplicaHost host() {
         disk.capacityBytes(1 << 20);
         try {
-            ReplicaHost made = new ReplicaHost(
+            DirectoryReplicaHost made = new DirectoryReplicaHost(
                     LogDirectory.open(disk, "boot"),
                     BareHost.setup(loops, storage),
                     registry,
-                    new Ports(
+                    new ReplicaDependencies(
                             new ReplicationServer(() -> "cluster", registry),
                             new LeaderConnections(metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                             UnansweredProposals.noneFails(),
@@ -111,13 +111,13 @@ final class CoordinatorShardTest {
         return registry.find(partition).orElseThrow();
     }
 
-    private CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard() throws Exception {
+    private CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard() throws Exception {
         PartitionRuntime partition = opened(OFFSETS);
-        CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
-                GroupCore.KIND,
-                ShardPartition.of(partition),
-                ShardLoop.of(groups, () -> true),
-                inbox -> new GroupCore(
+        CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
+                GroupCoordinatorCore.KIND,
+                CoordinatorPartition.of(partition),
+                CoordinatorLoop.of(groups, () -> true),
+                inbox -> new GroupCoordinatorCore(
                         new GroupShard(
                                 GroupSettings.DEFAULT,
                                 (groupId, kind) -> {
@@ -126,7 +126,7 @@ final class CoordinatorShardTest {
                                 new Topics(true),
                                 clientId -> clientId),
                         inbox,
-                        PendingResolver.NONE,
+                        TransactionOutcomeResolver.NONE,
                         budget));
         partition.watch(shard::viewChanged);
         shard.viewChanged();
@@ -165,7 +165,7 @@ final class CoordinatorShardTest {
     }
 
     private CompletableFuture<GroupReply> ask(
-            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request) {
+            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request) {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         groups.execute(() -> shard.handle(request, new CompletableFuture<>(), reply::complete));
         return reply;
@@ -182,14 +182,15 @@ final class CoordinatorShardTest {
                 List.of(new GroupRequest.OffsetCommit(ORDERS, offset, 1, "")));
     }
 
-    private long committed(CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard) throws Exception {
+    private long committed(CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard) throws Exception {
         GroupReply reply = ask(shard, new GroupRequest.FetchOffsets("g")).get(20, TimeUnit.SECONDS);
         assertThat(reply).isInstanceOf(GroupReply.Offsets.class);
         return ((GroupReply.Offsets) reply).offsets().get(ORDERS).offset();
     }
 
     /** Asks again while the shard is not awake in its new epoch yet. */
-    private GroupReply untilServed(CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request)
+    private GroupReply untilServed(
+            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request)
             throws Exception {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (System.nanoTime() < deadlineNs) {
@@ -369,7 +370,7 @@ final class CoordinatorShardTest {
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NOT_COORDINATOR));
     }
 
-    private GroupReply askAsOf(int leaderEpoch, CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard)
+    private GroupReply askAsOf(int leaderEpoch, CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard)
             throws Exception {
         CompletableFuture<GroupReply> reply = new CompletableFuture<>();
         GroupRequest question = new GroupRequest.FetchOffsets("g");
@@ -433,7 +434,7 @@ final class CoordinatorShardTest {
 
     /** The loading ends once the other replica has left the ISR. */
     private CompletableFuture<GroupReply> commitWhileLoading(
-            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard) throws Exception {
+            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard) throws Exception {
         untilServed(shard, commit(1));
         PartitionConfiguration.Member self = new PartitionConfiguration.Member(SELF, 7, true, false, true);
         PartitionConfiguration.Member other = new PartitionConfiguration.Member(new BrokerId(2), 3, true, false, true);
@@ -450,7 +451,8 @@ final class CoordinatorShardTest {
 
     /** Asks again until the shard keeps the request, as it does while it loads. */
     private CompletableFuture<GroupReply> untilKept(
-            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request) throws Exception {
+            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request)
+            throws Exception {
         while (true) {
             CompletableFuture<GroupReply> reply = ask(shard, request);
             CompletableFuture<Void> passed = new CompletableFuture<>();
@@ -465,7 +467,8 @@ final class CoordinatorShardTest {
 
     /** Asks again until the shard decides, whose answer then waits. */
     private CompletableFuture<GroupReply> untilTaken(
-            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard, GroupRequest request) throws Exception {
+            CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request)
+            throws Exception {
         PartitionRuntime partition = registry.find(OFFSETS).orElseThrow();
         long endBefore = partition.log().logEndOffset();
         CompletableFuture<GroupReply> reply = ask(shard, request);
@@ -504,7 +507,7 @@ final class CoordinatorShardTest {
 
     @Test
     void aFullBudgetRefusesNewGroupsUntilOneIsDeleted() throws Exception {
-        budget = new GroupBudget(100);
+        budget = new GroupCoordinatorMemoryBudget(100);
         configure(1, true);
         var shard = shard();
         assertThat(untilServed(shard, commit(1))).isInstanceOf(GroupReply.Committed.class);

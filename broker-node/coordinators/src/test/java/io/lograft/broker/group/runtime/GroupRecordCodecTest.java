@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.coordinator.ShardRecord;
-import io.lograft.broker.group.Bytes;
+import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupLogKey;
@@ -27,18 +27,18 @@ import org.junit.jupiter.api.Test;
 final class GroupRecordCodecTest {
     private static final PartitionId PARTITION = new PartitionId(new TopicId(0x0102030405060708L, -1), 3);
     private static final MemberIdentity MEMBER = new MemberIdentity("member-1", "instance", "client", "10.0.0.1");
-    private static final Timeouts TIMEOUTS = new Timeouts(10_000, 60_000);
+    private static final GroupMemberTimeouts TIMEOUTS = new GroupMemberTimeouts(10_000, 60_000);
 
     private static List<GroupRecord> records() {
         GroupRecord.ClassicMemberState classic = new GroupRecord.ClassicMemberState(
                 MEMBER,
                 TIMEOUTS,
                 List.of(
-                        new GroupRequest.Protocol("sticky", Bytes.EMPTY),
-                        new GroupRequest.Protocol("range", Bytes.of(new byte[] {1, 2}))),
-                Bytes.of(new byte[] {3}),
+                        new GroupRequest.Protocol("sticky", OpaqueBytes.EMPTY),
+                        new GroupRequest.Protocol("range", OpaqueBytes.of(new byte[] {1, 2}))),
+                OpaqueBytes.of(new byte[] {3}),
                 1_000);
-        GroupRecord.Holdings holdings = new GroupRecord.Holdings(
+        GroupRecord.CurrentAssignment holdings = new GroupRecord.CurrentAssignment(
                 List.of(new GroupRecord.HeldPartition(PARTITION, 5)),
                 List.of(new GroupRecord.HeldPartition(new PartitionId(PARTITION.topic(), 4), 6)));
         return List.of(
@@ -70,7 +70,7 @@ final class GroupRecordCodecTest {
                                 "range",
                                 "",
                                 List.of(new GroupRecord.ClassicMemberState(
-                                        MEMBER, TIMEOUTS, classic.protocols(), Bytes.EMPTY, 1_000, 6)),
+                                        MEMBER, TIMEOUTS, classic.protocols(), OpaqueBytes.EMPTY, 1_000, 6)),
                                 2_000)),
                 new GroupRecord.ConsumerMember("g", "member-1", Optional.empty()),
                 new GroupRecord.Offset("g", PARTITION, Optional.of(new CommittedOffset(42, 2, "text", 9_000))),
@@ -101,7 +101,7 @@ final class GroupRecordCodecTest {
     void everyKindComesBackAsItWas() throws Exception {
         List<Optional<GroupRecord>> decoded = new ArrayList<>();
         for (GroupRecord record : records()) {
-            ShardRecord encoded = GroupRecordCodec.encode(record);
+            CoordinatorRecord encoded = GroupRecordCodec.encode(record);
             decoded.add(GroupRecordCodec.decode(encoded.key(), encoded.value()));
         }
         assertThat(decoded).isEqualTo(records().stream().map(Optional::of).toList());
@@ -110,7 +110,7 @@ final class GroupRecordCodecTest {
     /** Logs are kept for ever, so these bytes never change. */
     @Test
     void theBytesOfAnOffsetAreTheGoldenOnes() {
-        ShardRecord encoded = GroupRecordCodec.encode(records().get(6));
+        CoordinatorRecord encoded = GroupRecordCodec.encode(records().get(6));
         assertThat(HexFormat.of().formatHex(encoded.key().toByteArray()))
                 .isEqualTo("0a01672a140a100102030405060708ffffffffffffffff1003");
         assertThat(HexFormat.of().formatHex(encoded.value().orElseThrow().toByteArray()))

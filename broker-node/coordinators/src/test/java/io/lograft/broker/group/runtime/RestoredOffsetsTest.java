@@ -2,12 +2,12 @@ package io.lograft.broker.group.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.coordinator.ShardRecord;
+import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.group.GroupTransaction;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.metadata.command.BrokerAddress;
@@ -20,8 +20,8 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.Decision;
-import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
@@ -50,7 +50,7 @@ final class RestoredOffsetsTest {
     private static final GroupShard.Clocks NOW = new GroupShard.Clocks(1_000, 1_000, true);
     private static final GroupTransaction TRANSACTION = new GroupTransaction(7, 0, 1);
 
-    private final List<ShardRecord> log = new ArrayList<>();
+    private final List<CoordinatorRecord> log = new ArrayList<>();
     private ClusterImage image = ClusterImage.empty();
     private GroupShard shard;
 
@@ -72,7 +72,7 @@ final class RestoredOffsetsTest {
     }
 
     private void submit(MetadataCommand command) {
-        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
         assertThat(decision.reply().isOk()).as("%s", decision.reply()).isTrue();
         image = image.apply(image.index() + 1, decision.records());
     }
@@ -90,7 +90,7 @@ final class RestoredOffsetsTest {
     }
 
     private TopicCatalog topics() {
-        return new ImageCatalog(image, () -> image, (reader, topic) -> true);
+        return new MetadataTopicCatalog(image, () -> image, (reader, topic) -> true);
     }
 
     private void failOver() throws IOException {
@@ -101,7 +101,7 @@ final class RestoredOffsetsTest {
                 },
                 topics(),
                 id -> id);
-        for (ShardRecord record : log) {
+        for (CoordinatorRecord record : log) {
             shard.replay(GroupRecordCodec.decode(record.key(), record.value()).orElseThrow());
         }
         decide(effects -> shard.loaded(NOW, effects));
@@ -133,8 +133,8 @@ final class RestoredOffsetsTest {
                 GroupRequest.CommitRules.ofKafka(0));
     }
 
-    private GroupStanding standing() {
-        return shard.standings().iterator().next();
+    private GroupOffsetsSummary standing() {
+        return shard.offsetSummaries().iterator().next();
     }
 
     private long offset() {
@@ -149,7 +149,7 @@ final class RestoredOffsetsTest {
         failOver();
 
         assertThat(standing().offsets()).isEmpty();
-        assertThat(shard.standingsToSave()
+        assertThat(shard.offsetSummariesForBackup()
                         .iterator()
                         .next()
                         .offsets()

@@ -1,6 +1,6 @@
 package io.lograft.broker.group.runtime;
 
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.coordinator.SimShardHost;
 import io.lograft.broker.coordinator.SimShardPartition;
 import io.lograft.broker.group.GroupOverview;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A {@link SimShardHost} that runs groups. */
-public final class SimGroupHost extends SimShardHost<GroupCore, GroupRequest, GroupReply> {
+public final class SimGroupHost extends SimShardHost<GroupCoordinatorCore, GroupRequest, GroupReply> {
 
     public SimGroupHost(
             SimWorld world,
@@ -26,8 +26,12 @@ public final class SimGroupHost extends SimShardHost<GroupCore, GroupRequest, Gr
                 world,
                 partition,
                 scenario,
-                GroupCore.KIND,
-                inbox -> new GroupCore(shards.get(), inbox, PendingResolver.NONE, GroupBudget.unlimited()));
+                GroupCoordinatorCore.KIND,
+                inbox -> new GroupCoordinatorCore(
+                        shards.get(),
+                        inbox,
+                        TransactionOutcomeResolver.NONE,
+                        GroupCoordinatorMemoryBudget.unlimited()));
     }
 
     public void topicsChanged(TopicCatalog topics) {
@@ -36,7 +40,7 @@ public final class SimGroupHost extends SimShardHost<GroupCore, GroupRequest, Gr
 
     /** The groups as the shard has decided them, committed or not; none while it does not serve. */
     public List<GroupOverview> groups() {
-        return sample(GroupCore::list);
+        return sample(GroupCoordinatorCore::list);
     }
 
     public Optional<GroupOverview> describe(String groupId) {

@@ -1,9 +1,9 @@
 package io.lograft.broker.group.runtime;
 
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.coordinator.CoordinatorLoop;
+import io.lograft.broker.coordinator.CoordinatorPartition;
 import io.lograft.broker.coordinator.CoordinatorShard;
-import io.lograft.broker.coordinator.ShardLoop;
-import io.lograft.broker.coordinator.ShardPartition;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -18,23 +18,24 @@ import java.util.function.Supplier;
 public final class SimulatedShard {
 
     /** A simulated replica. */
-    public interface Replica extends ShardPartition {}
+    public interface Replica extends CoordinatorPartition {}
 
     /** A loop in simulated time. */
-    public interface Loop extends ShardLoop {}
+    public interface Loop extends CoordinatorLoop {}
 
-    private final CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard;
+    private final CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard;
 
     public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores) {
-        this(replica, loop, cores, PendingResolver.NONE);
+        this(replica, loop, cores, TransactionOutcomeResolver.NONE);
     }
 
-    public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores, PendingResolver resolver) {
+    public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores, TransactionOutcomeResolver resolver) {
         shard = new CoordinatorShard<>(
-                GroupCore.KIND,
+                GroupCoordinatorCore.KIND,
                 replica,
                 loop,
-                inbox -> new GroupCore(cores.get(), inbox, resolver, GroupBudget.unlimited()));
+                inbox -> new GroupCoordinatorCore(
+                        cores.get(), inbox, resolver, GroupCoordinatorMemoryBudget.unlimited()));
     }
 
     /** As the runtime tells it. */
@@ -60,7 +61,7 @@ public final class SimulatedShard {
 
     /** On the loop. */
     public void list(Consumer<Collection<GroupOverview>> reply) {
-        shard.collect(GroupCore::list, reply);
+        shard.collect(GroupCoordinatorCore::list, reply);
     }
 
     /** On the loop. */

@@ -3,7 +3,9 @@ package io.lograft.broker.group.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
@@ -16,9 +18,7 @@ import io.lograft.broker.group.GroupRequest.ShareLimits;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.MemberIdentity;
-import io.lograft.broker.group.RefusalReason;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.metadata.command.Feature;
@@ -89,7 +89,7 @@ final class ShareGroupTest {
 
         List.of("m3", "m4", "m5").forEach(member -> join(member, "orders"));
         assertThat(partitions()).containsExactly(List.of(0), List.of(1), List.of(2), List.of(0), List.of(1));
-        assertThat(((Refused) join("m6", "orders")).reason()).contains(RefusalReason.GROUP_FULL);
+        assertThat(((Refused) join("m6", "orders")).reason()).contains(GroupErrorReason.GROUP_FULL);
     }
 
     @Test
@@ -166,7 +166,13 @@ final class ShareGroupTest {
                 GroupRequest.MemberRef.OUTSIDER,
                 List.of(new GroupRequest.OffsetCommit(new PartitionId(id("a"), 0), 1, 0, "")));
         GroupRequest consume = new GroupRequest.ConsumerHeartbeat(
-                QUEUE, identity("c"), 0, new Timeouts(0, 0), new Subscription("", List.of("a"), ""), Set.of(), 0);
+                QUEUE,
+                identity("c"),
+                0,
+                new GroupMemberTimeouts(0, 0),
+                new Subscription("", List.of("a"), ""),
+                Set.of(),
+                0);
         change(Step.CREATE);
 
         for (GroupRequest request : List.of(commit, consume, new GroupRequest.Delete(QUEUE))) {

@@ -2,21 +2,21 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.Allowance;
-import io.lograft.broker.queue.Company;
-import io.lograft.broker.queue.Grant;
-import io.lograft.broker.queue.LeaseHolder;
-import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.AcquireLimits;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueLeaseGrant;
+import io.lograft.broker.queue.QueueLeaseHolder;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.QueueScanSettings;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.QueueTime;
-import io.lograft.broker.queue.ScanRules;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.model.Isolation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,13 +42,13 @@ final class DrivenQueue {
 
     DrivenQueue(QueuePolicy policy) {
         this.policy = policy;
-        head = QueueHead.at(0, -1, policy.rules()).encode();
+        head = QueueStateHeader.at(0, -1, policy.rules()).encode();
         failOver();
     }
 
     static QueuePolicy policy(boolean isOrdered, int attemptsMax, long backoffMs, String deadLetterTopic) {
         return new QueuePolicy(
-                new ScanRules(isOrdered, true, Isolation.COMMITTED, true),
+                new QueueScanSettings(isOrdered, true, Isolation.COMMITTED, true),
                 new QueuePolicy.Retries(attemptsMax, backoffMs, 4 * backoffMs),
                 LEASE_MS,
                 true,
@@ -65,12 +65,12 @@ final class DrivenQueue {
         return new DrivenQueue(policy(true, 100, 1_000, ""));
     }
 
-    static LeaseHolder kafka(String member) {
-        return new LeaseHolder(member, WorkerKind.KAFKA);
+    static QueueLeaseHolder kafka(String member) {
+        return new QueueLeaseHolder(member, QueueWorkerKind.KAFKA);
     }
 
-    static LeaseHolder sdk(String member) {
-        return new LeaseHolder(member, WorkerKind.NATIVE);
+    static QueueLeaseHolder sdk(String member) {
+        return new QueueLeaseHolder(member, QueueWorkerKind.NATIVE);
     }
 
     void configure(QueuePolicy newer) {
@@ -78,66 +78,67 @@ final class DrivenQueue {
         core.configure(newer, Long.MAX_VALUE);
     }
 
-    QueueTime time() {
-        return new QueueTime(nowMs, wallMs);
+    QueueClockReading time() {
+        return new QueueClockReading(nowMs, wallMs);
     }
 
-    Map<LeaseHolder, List<OffsetSpan>> pass(long ms) {
+    Map<QueueLeaseHolder, List<QueueOffsetRange>> pass(long ms) {
         nowMs += ms;
         wallMs += ms;
-        Map<LeaseHolder, List<OffsetSpan>> lost = core.tick(time());
+        Map<QueueLeaseHolder, List<QueueOffsetRange>> lost = core.tick(time());
         storeIfOn();
         return lost;
     }
 
     /** Asks as a waiting call does: again, for as long as the partition has more to look at. */
-    List<LeasedSpan> lease(LeaseHolder worker, int recordsMax) {
+    List<QueueLeasedRange> lease(QueueLeaseHolder worker, int recordsMax) {
         while (true) {
-            Grant grant = core.acquire(worker, Allowance.exactly(recordsMax), time());
+            QueueLeaseGrant grant = core.acquire(worker, AcquireLimits.exactly(recordsMax), time());
             boolean wasWaiting = isStoring && core.isWriteUrgent();
             boolean isCutShort = core.isCutShort();
             storeIfOn();
-            if (!grant.spans().isEmpty() || !(wasWaiting || isCutShort)) {
-                return grant.spans();
+            if (!grant.ranges().isEmpty() || !(wasWaiting || isCutShort)) {
+                return grant.ranges();
             }
         }
     }
 
     /** Asks once, as the SDK does. */
-    Grant ask(LeaseHolder worker, int recordsMax, Company company) {
-        Grant grant = core.acquire(worker, Allowance.exactly(recordsMax).withIsolation(company), time());
+    QueueLeaseGrant ask(QueueLeaseHolder worker, int recordsMax, WorkerIsolation workerIsolation) {
+        QueueLeaseGrant grant =
+                core.acquire(worker, AcquireLimits.exactly(recordsMax).withIsolation(workerIsolation), time());
         storeIfOn();
         return grant;
     }
 
-    List<Long> take(LeaseHolder worker, int recordsMax) {
+    List<Long> take(QueueLeaseHolder worker, int recordsMax) {
         return lease(worker, recordsMax).stream()
                 .flatMap(span ->
                         LongStream.rangeClosed(span.first(), span.last()).boxed())
                 .toList();
     }
 
-    Settled settle(LeaseHolder worker, Settlement.Kind kind, List<Long> offsets) {
-        Settled settled = core.settle(
+    QueueSettleResult settle(QueueLeaseHolder worker, QueueSettlement.Kind kind, List<Long> offsets) {
+        QueueSettleResult settled = core.settle(
                 worker,
                 offsets.stream()
-                        .map(offset -> new Settlement(offset, offset, kind))
+                        .map(offset -> new QueueSettlement(offset, offset, kind))
                         .toList(),
                 time());
         storeIfOn();
         return settled;
     }
 
-    Settled settle(LeaseHolder worker, Settlement.Kind kind, long offset) {
+    QueueSettleResult settle(QueueLeaseHolder worker, QueueSettlement.Kind kind, long offset) {
         return settle(worker, kind, List.of(offset));
     }
 
     /** Accepts all that can be had now, and returns it in the order of delivery. */
-    List<Long> drain(LeaseHolder worker) {
+    List<Long> drain(QueueLeaseHolder worker) {
         List<Long> all = new ArrayList<>();
         for (List<Long> got = take(worker, 500); !got.isEmpty(); got = take(worker, 500)) {
             all.addAll(got);
-            assertThat(settle(worker, Settlement.Kind.ACCEPT, got)).isEqualTo(Settled.OK);
+            assertThat(settle(worker, QueueSettlement.Kind.ACCEPT, got)).isEqualTo(QueueSettleResult.OK);
         }
         return all;
     }
@@ -148,8 +149,8 @@ final class DrivenQueue {
         }
     }
 
-    StateWrite write() {
-        StateWrite write = core.beginWrite();
+    QueueStateWrite write() {
+        QueueStateWrite write = core.beginWrite();
         head = write.head().encode();
         write.pages().forEach((number, bytes) -> pages.put(number, ByteBuffer.wrap(bytes)));
         write.pages().forEach((number, bytes) -> pages.remove(number, ByteBuffer.allocate(0)));
@@ -158,7 +159,7 @@ final class DrivenQueue {
     }
 
     void failOver() {
-        core = new QueuePartition(log, policy, QueueHead.decode(ByteBuffer.wrap(head)), pages);
+        core = new QueuePartition(log, policy, QueueStateHeader.decode(ByteBuffer.wrap(head)), pages);
     }
 
     int storedBytes() {
@@ -169,8 +170,8 @@ final class DrivenQueue {
         return core.status("", time());
     }
 
-    QueueReport run(QueueCommand command) {
-        QueueReport report = core.run(command, "", time());
+    QueueAdminResult run(QueueAdminCommand command) {
+        QueueAdminResult report = core.run(command, "", time());
         storeIfOn();
         return report;
     }

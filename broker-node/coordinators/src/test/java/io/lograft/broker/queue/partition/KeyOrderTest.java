@@ -2,17 +2,17 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.Allowance;
-import io.lograft.broker.queue.Grant;
-import io.lograft.broker.queue.Holdup;
-import io.lograft.broker.queue.KeyHashes;
-import io.lograft.broker.queue.LeaseHolder;
-import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.AcquireLimits;
+import io.lograft.broker.queue.BlockingQueueRecord;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueKeyHasher;
+import io.lograft.broker.queue.QueueLeaseGrant;
+import io.lograft.broker.queue.QueueLeaseHolder;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 
 final class KeyOrderTest {
     private final DrivenQueue queue = DrivenQueue.ordered();
-    private final LeaseHolder one = DrivenQueue.kafka("one");
-    private final LeaseHolder two = DrivenQueue.kafka("two");
-    private final LeaseHolder sdk = DrivenQueue.sdk("sdk");
+    private final QueueLeaseHolder one = DrivenQueue.kafka("one");
+    private final QueueLeaseHolder two = DrivenQueue.kafka("two");
+    private final QueueLeaseHolder sdk = DrivenQueue.sdk("sdk");
 
     private static ByteBuffer key(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
@@ -44,22 +44,25 @@ final class KeyOrderTest {
     void aStuckKeyHoldsUpNoOtherCostsNoMemoryAndComesInOrderOnceItIsMended() {
         int count = TestSize.of(40_000, 1_000_000);
         queue.log.appendMany(2 * count, index -> index % 2 == 0 ? "stuck" : "k" + index % 101);
-        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        queue.settle(one, QueueSettlement.Kind.RETRY, queue.take(one, 1));
 
         assertThat(queue.drain(sdk).size()).isEqualTo(count);
         assertThat(queue.core.openCount()).isLessThan(100);
         assertThat(queue.storedBytes()).isLessThan(1_000);
         queue.write();
         queue.failOver();
-        Holdup holdup =
-                queue.run(new QueueCommand.Explain(Optional.empty())).holdups().getFirst();
+        BlockingQueueRecord holdup = queue.run(new QueueAdminCommand.Explain(Optional.empty()))
+                .blockingRecords()
+                .getFirst();
         assertThat(holdup.key()).contains(key("stuck"));
-        assertThat(holdup.cause()).isEqualTo(Holdup.Cause.WAITING);
+        assertThat(holdup.cause()).isEqualTo(BlockingQueueRecord.Cause.WAITING);
         assertThat(holdup.behind()).isEqualTo(count - 1);
 
-        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("other")))).changedCount())
+        assertThat(queue.run(new QueueAdminCommand.Retry(Optional.of(key("other"))))
+                        .changedCount())
                 .isZero();
-        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("stuck")))).changedCount())
+        assertThat(queue.run(new QueueAdminCommand.Retry(Optional.of(key("stuck"))))
+                        .changedCount())
                 .isEqualTo(1);
         assertThat(queue.drain(sdk).stream().mapToLong(offset -> offset).toArray())
                 .isEqualTo(LongStream.range(0, count).map(index -> 2 * index).toArray());
@@ -70,7 +73,7 @@ final class KeyOrderTest {
     void aKeyIsFreeOnlyOnceItsAcceptanceIsStored() {
         queue.log.append("a", "a");
         queue.isStoring = false;
-        queue.settle(one, Settlement.Kind.ACCEPT, queue.take(one, 10));
+        queue.settle(one, QueueSettlement.Kind.ACCEPT, queue.take(one, 10));
 
         assertThat(queue.take(two, 10)).isEmpty();
         queue.write();
@@ -85,7 +88,7 @@ final class KeyOrderTest {
         queue.pass(1_000);
         assertThat(queue.take(two, 10)).containsExactly(0L);
 
-        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, 0).error()).isEqualTo(ErrorCode.LEASE_LOST);
+        assertThat(queue.settle(one, QueueSettlement.Kind.ACCEPT, 0).error()).isEqualTo(ErrorCode.LEASE_LOST);
         assertThat(queue.take(one, 10)).isEmpty();
     }
 
@@ -96,34 +99,34 @@ final class KeyOrderTest {
         queue.core.release(sdk, queue.time());
         queue.pass(1_000);
 
-        assertThat(queue.lease(sdk, 10)).containsExactly(new LeasedSpan(0, 0, 2));
-        queue.settle(sdk, Settlement.Kind.ACCEPT, 0);
-        assertThat(queue.lease(sdk, 10)).containsExactly(new LeasedSpan(1, 2, 1));
+        assertThat(queue.lease(sdk, 10)).containsExactly(new QueueLeasedRange(0, 0, 2));
+        queue.settle(sdk, QueueSettlement.Kind.ACCEPT, 0);
+        assertThat(queue.lease(sdk, 10)).containsExactly(new QueueLeasedRange(1, 2, 1));
     }
 
     @Test
     void freeKeysAreSharedAmongTheWorkersThatWait() {
         queue.log.append("a", "b", "a", "b");
 
-        Grant grant = queue.core.acquire(
-                sdk, Allowance.exactly(10).withBytesMax(1 << 20).withOtherWorkers(1), queue.time());
+        QueueLeaseGrant grant = queue.core.acquire(
+                sdk, AcquireLimits.exactly(10).withBytesMax(1 << 20).withOtherWorkers(1), queue.time());
 
-        assertThat(grant.spans()).containsExactly(new LeasedSpan(0, 0, 1), new LeasedSpan(2, 2, 1));
+        assertThat(grant.ranges()).containsExactly(new QueueLeasedRange(0, 0, 1), new QueueLeasedRange(2, 2, 1));
     }
 
     @Test
     void theHashOfAKeyNeverChanges() {
-        assertThat(KeyHashes.of(key("foobar"))).isEqualTo(0x85944171f73967e8L);
+        assertThat(QueueKeyHasher.of(key("foobar"))).isEqualTo(0x85944171f73967e8L);
     }
 
     @Test
     void twoKeysWithOneHashBothKeepTheirOrderAlsoFromBehind() {
         List<String> keys = List.of("8yn0iYCKYHlIj4-BwPqk", "GReLUrM4wMqfg9yzV3KQ");
-        assertThat(KeyHashes.of(key(keys.get(0)))).isEqualTo(KeyHashes.of(key(keys.get(1))));
+        assertThat(QueueKeyHasher.of(key(keys.get(0)))).isEqualTo(QueueKeyHasher.of(key(keys.get(1))));
         queue.log.appendMany(300, index -> keys.get(index % 2));
         queue.log.append("other");
 
-        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        queue.settle(one, QueueSettlement.Kind.RETRY, queue.take(one, 1));
         assertThat(queue.drain(two)).containsExactly(300L);
         queue.failOver();
         queue.pass(1_000);
@@ -139,7 +142,7 @@ final class KeyOrderTest {
 
         for (List<Long> next = queue.take(one, 1); !next.isEmpty(); next = queue.take(one, 1)) {
             got.addAll(next);
-            queue.settle(one, Settlement.Kind.ACCEPT, next);
+            queue.settle(one, QueueSettlement.Kind.ACCEPT, next);
         }
 
         assertThat(got).hasSize(1_000);
@@ -152,7 +155,7 @@ final class KeyOrderTest {
     @Test
     void aRefillPassesAbortedAndCompactedRecords() {
         queue.log.append("a");
-        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        queue.settle(one, QueueSettlement.Kind.RETRY, queue.take(one, 1));
         queue.log.append("a", "a");
         queue.log.appendAborted("a");
         queue.log.append("a");
@@ -167,7 +170,7 @@ final class KeyOrderTest {
     @Test
     void recordsBehindAKeyThatRetentionDeletesAreCounted() {
         queue.log.append("a");
-        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        queue.settle(one, QueueSettlement.Kind.RETRY, queue.take(one, 1));
         queue.log.append("a", "a", "a");
         assertThat(queue.take(one, 1)).isEmpty();
         queue.log.startOffset = 3;
@@ -185,7 +188,7 @@ final class KeyOrderTest {
         changed.configure(DrivenQueue.policy(true, 5, 0, ""));
 
         assertThat(changed.take(two, 10)).containsExactly(2L);
-        changed.settle(one, Settlement.Kind.ACCEPT, 0);
+        changed.settle(one, QueueSettlement.Kind.ACCEPT, 0);
         assertThat(changed.take(one, 10)).containsExactly(1L);
         changed.configure(DrivenQueue.policy(false, 5, 0, ""));
         assertThat(changed.take(two, 10)).containsExactly(3L);
@@ -198,9 +201,9 @@ final class KeyOrderTest {
         queue.failOver();
 
         assertThat(queue.core
-                        .reclaim(sdk, List.of(new OffsetSpan(0, 1), new OffsetSpan(9, 9)), queue.time())
+                        .reclaim(sdk, List.of(new QueueOffsetRange(0, 1), new QueueOffsetRange(9, 9)), queue.time())
                         .lost())
-                .containsExactly(new OffsetSpan(9, 9));
+                .containsExactly(new QueueOffsetRange(9, 9));
         assertThat(queue.take(two, 10)).containsExactly(2L);
     }
 
@@ -222,14 +225,14 @@ final class KeyOrderTest {
                 .mapToObj(index -> "k" + random.nextInt(1 + random.nextInt(keyCount)))
                 .toList();
         Map<String, TreeSet<Long>> unconfirmed = new HashMap<>();
-        Map<LeaseHolder, List<Long>> held = new LinkedHashMap<>();
-        List<LeaseHolder> workers = List.of(DrivenQueue.sdk("a"), DrivenQueue.sdk("b"), DrivenQueue.kafka("c"));
+        Map<QueueLeaseHolder, List<Long>> held = new LinkedHashMap<>();
+        List<QueueLeaseHolder> workers = List.of(DrivenQueue.sdk("a"), DrivenQueue.sdk("b"), DrivenQueue.kafka("c"));
         List<Long> accepted = new ArrayList<>();
         int doneCount = 0;
         for (int step = 0; doneCount < keys.size(); step++) {
             assertThat(step).isLessThan(200_000);
             int end = (int) queue.log.endOffset;
-            LeaseHolder worker = workers.get(random.nextInt(workers.size()));
+            QueueLeaseHolder worker = workers.get(random.nextInt(workers.size()));
             int choice = random.nextInt(100);
             if (choice < 20 && end < keys.size()) {
                 List<String> more = keys.subList(end, Math.min(keys.size(), end + 1 + random.nextInt(300)));
@@ -252,7 +255,8 @@ final class KeyOrderTest {
             } else if (held.containsKey(worker)) {
                 List<Long> offsets = held.remove(worker);
                 List<Long> good = offsets.subList(0, choice < 55 ? random.nextInt(offsets.size()) : offsets.size());
-                assertThat(queue.settle(worker, Settlement.Kind.ACCEPT, good)).isEqualTo(Settled.OK);
+                assertThat(queue.settle(worker, QueueSettlement.Kind.ACCEPT, good))
+                        .isEqualTo(QueueSettleResult.OK);
                 accepted.addAll(good);
                 queue.core.release(worker, queue.time());
             } else {

@@ -2,12 +2,12 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.Allowance;
-import io.lograft.broker.queue.Company;
-import io.lograft.broker.queue.Grant;
-import io.lograft.broker.queue.LeaseHolder;
-import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.AcquireLimits;
+import io.lograft.broker.queue.QueueLeaseGrant;
+import io.lograft.broker.queue.QueueLeaseHolder;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.WorkerIsolation;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,18 +15,21 @@ import org.junit.jupiter.api.Test;
 /** A record is never given up because of another record in the same worker. */
 final class LoneAttemptsOfQueueTest {
     private final DrivenQueue queue = new DrivenQueue(DrivenQueue.policy(false, 2, 0, ""));
-    private final LeaseHolder worker = DrivenQueue.sdk("worker");
+    private final QueueLeaseHolder worker = DrivenQueue.sdk("worker");
 
     /** Asks until the partition gives no more, as a worker with free places does. */
-    private List<Long> fill(Company company) {
+    private List<Long> fill(WorkerIsolation workerIsolation) {
         List<Long> got = new ArrayList<>();
-        for (Grant grant = queue.ask(worker, 8, company); !grant.spans().isEmpty(); ) {
-            for (LeasedSpan span : grant.spans()) {
+        for (QueueLeaseGrant grant = queue.ask(worker, 8, workerIsolation);
+                !grant.ranges().isEmpty(); ) {
+            for (QueueLeasedRange span : grant.ranges()) {
                 for (long offset = span.first(); offset <= span.last(); offset++) {
                     got.add(offset);
                 }
             }
-            grant = company == Company.ALONE ? Grant.NONE : queue.ask(worker, 8, company);
+            grant = workerIsolation == WorkerIsolation.ALONE
+                    ? QueueLeaseGrant.NONE
+                    : queue.ask(worker, 8, workerIsolation);
         }
         return got;
     }
@@ -41,13 +44,13 @@ final class LoneAttemptsOfQueueTest {
         List<Long> accepted = new ArrayList<>();
 
         for (int round = 0; round < 20; round++) {
-            List<Long> shared = fill(Company.SHARED);
-            List<Long> got = shared.isEmpty() ? fill(Company.ALONE) : shared;
+            List<Long> shared = fill(WorkerIsolation.SHARED);
+            List<Long> got = shared.isEmpty() ? fill(WorkerIsolation.ALONE) : shared;
             if (got.contains(3L)) {
                 crash();
             } else {
                 accepted.addAll(got);
-                queue.settle(worker, Settlement.Kind.ACCEPT, got);
+                queue.settle(worker, QueueSettlement.Kind.ACCEPT, got);
             }
         }
 
@@ -58,31 +61,31 @@ final class LoneAttemptsOfQueueTest {
     @Test
     void aBusyWorkerIsToldOfALoneAttemptUntilAnotherHasIt() {
         queue.log.append("a");
-        fill(Company.SHARED);
+        fill(WorkerIsolation.SHARED);
         crash();
         queue.log.append("b");
 
-        assertThat(queue.ask(worker, 8, Company.SHARED)).isEqualTo(Grant.FOR_IDLE_WORKER);
-        assertThat(queue.ask(worker, 1, Company.DRAINING)).isEqualTo(Grant.FOR_IDLE_WORKER);
-        assertThat(queue.ask(DrivenQueue.sdk("idle"), 8, Company.ALONE).spans())
-                .containsExactly(new LeasedSpan(0, 0, 2));
+        assertThat(queue.ask(worker, 8, WorkerIsolation.SHARED)).isEqualTo(QueueLeaseGrant.FOR_IDLE_WORKER);
+        assertThat(queue.ask(worker, 1, WorkerIsolation.DRAINING)).isEqualTo(QueueLeaseGrant.FOR_IDLE_WORKER);
+        assertThat(queue.ask(DrivenQueue.sdk("idle"), 8, WorkerIsolation.ALONE).ranges())
+                .containsExactly(new QueueLeasedRange(0, 0, 2));
 
-        assertThat(queue.ask(worker, 1, Company.DRAINING)).isEqualTo(Grant.NONE);
-        assertThat(queue.ask(worker, 1, Company.ALONE)).isEqualTo(Grant.NONE);
-        assertThat(fill(Company.SHARED)).containsExactly(1L);
+        assertThat(queue.ask(worker, 1, WorkerIsolation.DRAINING)).isEqualTo(QueueLeaseGrant.NONE);
+        assertThat(queue.ask(worker, 1, WorkerIsolation.ALONE)).isEqualTo(QueueLeaseGrant.NONE);
+        assertThat(fill(WorkerIsolation.SHARED)).containsExactly(1L);
     }
 
     @Test
     void aLastAttemptAfterAnOrdinaryFailureStopsNoWorkerAndIsRepeatedAloneAfterACrash() {
         queue.log.append("a");
-        queue.settle(worker, Settlement.Kind.RETRY, fill(Company.SHARED));
+        queue.settle(worker, QueueSettlement.Kind.RETRY, fill(WorkerIsolation.SHARED));
         queue.log.append("b");
-        assertThat(fill(Company.SHARED)).containsExactly(0L, 1L);
+        assertThat(fill(WorkerIsolation.SHARED)).containsExactly(0L, 1L);
 
         crash();
 
         assertThat(queue.status().dead()).isZero();
-        assertThat(queue.ask(worker, 1, Company.ALONE).spans()).containsExactly(new LeasedSpan(0, 0, 2));
+        assertThat(queue.ask(worker, 1, WorkerIsolation.ALONE).ranges()).containsExactly(new QueueLeasedRange(0, 0, 2));
         crash();
         assertThat(queue.status().dead()).isOne();
     }
@@ -90,14 +93,16 @@ final class LoneAttemptsOfQueueTest {
     @Test
     void aLastAttemptDoesNotJoinTheRecordsOfAnotherPartitionInKafkasAnswer() {
         DrivenQueue other = new DrivenQueue(DrivenQueue.policy(false, 3, 0, ""));
-        LeaseHolder kafka = DrivenQueue.kafka("kafka");
+        QueueLeaseHolder kafka = DrivenQueue.kafka("kafka");
         other.log.append("a");
         for (int attempt = 1; attempt < 3; attempt++) {
-            other.settle(kafka, Settlement.Kind.RETRY, other.take(kafka, 1));
+            other.settle(kafka, QueueSettlement.Kind.RETRY, other.take(kafka, 1));
         }
 
-        Allowance afterOthers = Allowance.exactly(9).withBytesMax(1 << 20).minus(1, 0);
-        assertThat(other.core.acquire(kafka, afterOthers, other.time()).spans()).isEmpty();
+        AcquireLimits afterOthers =
+                AcquireLimits.exactly(9).withBytesMax(1 << 20).minus(1, 0);
+        assertThat(other.core.acquire(kafka, afterOthers, other.time()).ranges())
+                .isEmpty();
         assertThat(other.take(kafka, 8)).containsExactly(0L);
     }
 }

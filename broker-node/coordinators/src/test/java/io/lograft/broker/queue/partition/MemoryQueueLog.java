@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.partition;
 
 import io.lograft.broker.queue.QueueBatch;
-import io.lograft.broker.queue.ScanRules;
+import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import io.lograft.record.BatchBuilder;
@@ -86,7 +86,7 @@ final class MemoryQueueLog implements QueueLog {
         put(QueueBatch.of(batch(
                 keys,
                 index -> List.of(new RecordHeader(
-                        ScanRules.DELIVER_AT_HEADER, deliverAt[index].getBytes(StandardCharsets.UTF_8))),
+                        QueueScanSettings.DELIVER_AT_HEADER, deliverAt[index].getBytes(StandardCharsets.UTF_8))),
                 Compression.NONE)));
     }
 

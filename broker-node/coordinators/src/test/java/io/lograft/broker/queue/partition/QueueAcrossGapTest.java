@@ -2,7 +2,7 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.LeasedSpan;
+import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.model.OffsetGaps;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ final class QueueAcrossGapTest {
     void theGapIsNeitherLagNorLeased() {
         assertThat(queue.core.status("", queue.time()).lag()).isEqualTo(5);
         assertThat(queue.lease(DrivenQueue.kafka("worker"), 10))
-                .containsExactly(new LeasedSpan(0, 1, 1), new LeasedSpan(FLOOR, FLOOR + 2, 1));
+                .containsExactly(new QueueLeasedRange(0, 1, 1), new QueueLeasedRange(FLOOR, FLOOR + 2, 1));
     }
 
     @Test

@@ -2,11 +2,11 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.DeliveryTime;
-import io.lograft.broker.queue.LeaseHolder;
+import io.lograft.broker.queue.QueueDeliveryTime;
+import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.ScanRules;
-import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.QueueScanSettings;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.testing.TestSize;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 final class QueueDelaysTest {
     private final DrivenQueue queue = DrivenQueue.unordered();
-    private final LeaseHolder worker = DrivenQueue.sdk("worker");
+    private final QueueLeaseHolder worker = DrivenQueue.sdk("worker");
 
     private static String in(long ms) {
         return Long.toString(DrivenQueue.START_MS + ms);
@@ -96,7 +96,7 @@ final class QueueDelaysTest {
         queue.pass(1);
         assertThat(queue.drain(worker)).hasSize(forms.length);
         assertThat(queue.status().unreadableDelays()).isZero();
-        assertThat(DeliveryTime.ofAnyForm(ByteBuffer.allocate(8)
+        assertThat(QueueDeliveryTime.ofAnyForm(ByteBuffer.allocate(8)
                                 .putLong(1_700_000_600_000L)
                                 .array())
                         .dueMs())
@@ -106,12 +106,13 @@ final class QueueDelaysTest {
     @Test
     void aRecordThatAnOlderLeaderCountedBehindItsKeyIsNotLostToANewFormOfTime() {
         QueuePolicy now = DrivenQueue.policy(true, 100, 0, "");
-        ScanRules digitsOnly = new ScanRules(true, true, now.rules().isolation(), false);
+        QueueScanSettings digitsOnly =
+                new QueueScanSettings(true, true, now.rules().isolation(), false);
         DrivenQueue ordered = new DrivenQueue(
                 new QueuePolicy(digitsOnly, now.retries(), now.leaseMs(), true, now.leasesMax(), now.openMax(), ""));
         ordered.log.appendDelayed(
                 "a", Collections.nCopies(200, "2023-11-14T22:23:20Z").toArray(String[]::new));
-        ordered.settle(worker, Settlement.Kind.ACCEPT, ordered.take(worker, 1));
+        ordered.settle(worker, QueueSettlement.Kind.ACCEPT, ordered.take(worker, 1));
 
         ordered.configure(now);
         ordered.failOver();
@@ -145,7 +146,7 @@ final class QueueDelaysTest {
         ordered.pass(1_000);
 
         assertThat(ordered.take(worker, 10)).isEmpty();
-        ordered.settle(worker, Settlement.Kind.ACCEPT, 1);
+        ordered.settle(worker, QueueSettlement.Kind.ACCEPT, 1);
         assertThat(ordered.take(worker, 10)).containsExactly(0L);
     }
 
@@ -153,7 +154,7 @@ final class QueueDelaysTest {
     void pausesDoubleUpToTheirLimit() {
         QueuePolicy.Retries retries = new QueuePolicy.Retries(100, 1_000, 5_000);
 
-        assertThat(IntStream.of(1, 2, 3, 4, 99).mapToLong(retries::pauseMs))
+        assertThat(IntStream.of(1, 2, 3, 4, 99).mapToLong(retries::backoffAfterMs))
                 .containsExactly(1_000L, 2_000L, 4_000L, 5_000L, 5_000L);
     }
 
@@ -162,7 +163,7 @@ final class QueueDelaysTest {
         queue.core.configure(DrivenQueue.policy(false, 5, 0, ""), 100);
         queue.log.appendDelayed(null, Collections.nCopies(150, in(10)).toArray(String[]::new));
 
-        assertThat(queue.status().obstacle()).contains("100 records", "heap");
+        assertThat(queue.status().blockedReason()).contains("100 records", "heap");
         queue.pass(10);
         assertThat(queue.drain(worker)).hasSize(150);
     }

@@ -2,13 +2,13 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.Holdup;
-import io.lograft.broker.queue.LeaseHolder;
-import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.BlockingQueueRecord;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueLeaseHolder;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
 import io.lograft.testing.TestSize;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 final class QueueLeasesTest {
     private final DrivenQueue queue = DrivenQueue.unordered();
-    private final LeaseHolder one = DrivenQueue.kafka("one");
-    private final LeaseHolder two = DrivenQueue.kafka("two");
+    private final QueueLeaseHolder one = DrivenQueue.kafka("one");
+    private final QueueLeaseHolder two = DrivenQueue.kafka("two");
 
     @Test
     void aRecordThatIsHeldForGoodStopsNothingAndKeepsTheStateSmall() {
@@ -61,7 +61,7 @@ final class QueueLeasesTest {
     void aReleasedRecordThatCompactionRemovesIsDone() {
         queue.log.append("a");
         queue.log.append("b", "c", "d");
-        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 10));
+        queue.settle(one, QueueSettlement.Kind.RETRY, queue.take(one, 10));
         queue.log.compactAway(0);
         queue.log.compactAway(2);
 
@@ -74,13 +74,14 @@ final class QueueLeasesTest {
     void whatTheLogStartPassesIsCountedUnlessItsWorkerFinishesIt() {
         queue.log.append("accepted late", "returned late", "waiting", "ready");
         queue.take(one, 3);
-        queue.core.settle(one, List.of(new Settlement(2, 2, Settlement.Kind.RETRY, 60_000, "")), queue.time());
+        queue.core.settle(
+                one, List.of(new QueueSettlement(2, 2, QueueSettlement.Kind.RETRY, 60_000, "")), queue.time());
         queue.log.append("not scanned", "kept");
         queue.log.startOffset = 5;
         queue.pass(1);
 
-        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, 0)).isEqualTo(Settled.OK);
-        assertThat(queue.settle(one, Settlement.Kind.RETRY, 1)).isEqualTo(Settled.OK);
+        assertThat(queue.settle(one, QueueSettlement.Kind.ACCEPT, 0)).isEqualTo(QueueSettleResult.OK);
+        assertThat(queue.settle(one, QueueSettlement.Kind.RETRY, 1)).isEqualTo(QueueSettleResult.OK);
         queue.failOver();
 
         assertThat(queue.drain(two)).containsExactly(5L);
@@ -90,16 +91,17 @@ final class QueueLeasesTest {
     @Test
     void oneBadSpanSpoilsAllOfAKafkaWorkerAndOnlyItselfOfANativeOne() {
         queue.log.append("a", "b", "c", "d");
-        LeaseHolder sdk = DrivenQueue.sdk("sdk");
+        QueueLeaseHolder sdk = DrivenQueue.sdk("sdk");
         queue.take(one, 2);
         queue.take(sdk, 2);
 
-        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, List.of(0L, 2L)).error())
+        assertThat(queue.settle(one, QueueSettlement.Kind.ACCEPT, List.of(0L, 2L))
+                        .error())
                 .isEqualTo(ErrorCode.LEASE_LOST);
         assertThat(queue.status().leased()).isEqualTo(4);
-        Settlement all = new Settlement(0, Long.MAX_VALUE - 1, Settlement.Kind.ACCEPT);
+        QueueSettlement all = new QueueSettlement(0, Long.MAX_VALUE - 1, QueueSettlement.Kind.ACCEPT);
         assertThat(queue.core.settle(sdk, List.of(all), queue.time()).lost())
-                .containsExactly(new OffsetSpan(0, 1), new OffsetSpan(4, Long.MAX_VALUE - 1));
+                .containsExactly(new QueueOffsetRange(0, 1), new QueueOffsetRange(4, Long.MAX_VALUE - 1));
         assertThat(queue.status().leased()).isEqualTo(2);
     }
 
@@ -110,7 +112,7 @@ final class QueueLeasesTest {
 
         for (List<Long> offsets :
                 List.of(List.of(0L, 0L), List.of(1L, 0L), List.of(-1L), List.of(0L, Long.MAX_VALUE))) {
-            assertThat(queue.settle(one, Settlement.Kind.ACCEPT, offsets).error())
+            assertThat(queue.settle(one, QueueSettlement.Kind.ACCEPT, offsets).error())
                     .isEqualTo(ErrorCode.INVALID_REQUEST);
         }
         assertThat(queue.status().leased()).isEqualTo(2);
@@ -121,10 +123,10 @@ final class QueueLeasesTest {
         queue.log.append("a", "b");
         queue.take(one, 2);
         queue.pass(DrivenQueue.LEASE_MS - 1);
-        queue.settle(one, Settlement.Kind.RENEW, 1);
+        queue.settle(one, QueueSettlement.Kind.RENEW, 1);
 
-        assertThat(queue.pass(1)).isEqualTo(Map.of(one, List.of(new OffsetSpan(0, 0))));
-        assertThat(queue.lease(two, 10)).containsExactly(new LeasedSpan(0, 0, 2));
+        assertThat(queue.pass(1)).isEqualTo(Map.of(one, List.of(new QueueOffsetRange(0, 0))));
+        assertThat(queue.lease(two, 10)).containsExactly(new QueueLeasedRange(0, 0, 2));
     }
 
     @Test
@@ -134,17 +136,17 @@ final class QueueLeasesTest {
         queue.pass(1_000);
         queue.take(one, 1);
         queue.pass(9_000);
-        queue.settle(one, Settlement.Kind.RENEW, List.of(0L, 1L));
+        queue.settle(one, QueueSettlement.Kind.RENEW, List.of(0L, 1L));
 
-        assertThat(queue.run(new QueueCommand.Explain(Optional.empty())).holdups())
-                .extracting(Holdup::sinceMs)
+        assertThat(queue.run(new QueueAdminCommand.Explain(Optional.empty())).blockingRecords())
+                .extracting(BlockingQueueRecord::sinceMs)
                 .containsExactly(DrivenQueue.START_MS, DrivenQueue.START_MS + 1_000);
     }
 
     @Test
     void theEndOfASessionLeavesTheRecordsOfTheMembersNextSession() {
         queue.log.append("a", "b");
-        LeaseHolder again = DrivenQueue.kafka("one");
+        QueueLeaseHolder again = DrivenQueue.kafka("one");
         queue.take(one, 1);
         queue.take(again, 1);
 
@@ -174,7 +176,7 @@ final class QueueLeasesTest {
                 queue.core.release(one, queue.time());
             } else {
                 accepted.addAll(got);
-                queue.settle(one, Settlement.Kind.ACCEPT, got);
+                queue.settle(one, QueueSettlement.Kind.ACCEPT, got);
             }
         }
 
@@ -201,27 +203,27 @@ final class QueueLeasesTest {
     void aNewLeaderKnowsAcceptancesAttemptsAndPauses() {
         queue.log.append("a", "b", "c");
         queue.take(one, 3);
-        queue.settle(one, Settlement.Kind.ACCEPT, 0);
-        queue.core.settle(one, List.of(new Settlement(1, 1, Settlement.Kind.RETRY, 5_000, "")), queue.time());
+        queue.settle(one, QueueSettlement.Kind.ACCEPT, 0);
+        queue.core.settle(one, List.of(new QueueSettlement(1, 1, QueueSettlement.Kind.RETRY, 5_000, "")), queue.time());
         queue.write();
 
         queue.failOver();
 
-        assertThat(queue.lease(two, 10)).containsExactly(new LeasedSpan(2, 2, 1));
+        assertThat(queue.lease(two, 10)).containsExactly(new QueueLeasedRange(2, 2, 1));
         queue.pass(5_000);
-        assertThat(queue.lease(two, 10)).containsExactly(new LeasedSpan(1, 1, 2));
+        assertThat(queue.lease(two, 10)).containsExactly(new QueueLeasedRange(1, 1, 2));
     }
 
     @Test
     void offsetsThatAnUncleanElectionGivesToOtherRecordsAreDeliveredAgain() {
         queue.log.append("a");
         queue.log.append("b", "c");
-        queue.settle(one, Settlement.Kind.ACCEPT, queue.take(one, 2));
+        queue.settle(one, QueueSettlement.Kind.ACCEPT, queue.take(one, 2));
         queue.log.truncateTo(1);
         queue.log.append("x", "y");
 
         queue.failOver();
-        queue.core.cutAt(1);
+        queue.core.truncateTo(1);
 
         assertThat(queue.drain(two)).containsExactly(1L, 2L);
     }

@@ -3,8 +3,8 @@ package io.lograft.broker.queue.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.coordinator.ShardRecord;
-import io.lograft.broker.coordinator.ShardTurn;
+import io.lograft.broker.coordinator.CoordinatorCallContext;
+import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class QueueStateShardTest {
     private static final ByteString STATE = ByteString.copyFromUtf8("state");
 
-    private final List<ShardRecord> log = new ArrayList<>();
+    private final List<CoordinatorRecord> log = new ArrayList<>();
     private final Turn turn = new Turn();
     private final OneLeader leaders = new OneLeader();
     private long nowMs;
@@ -58,7 +58,7 @@ final class QueueStateShardTest {
         }
     }
 
-    private final class Turn implements ShardTurn<AskAboutQueueResponse> {
+    private final class Turn implements CoordinatorCallContext<AskAboutQueueResponse> {
         AskAboutQueueResponse answer;
 
         @Override
@@ -77,12 +77,12 @@ final class QueueStateShardTest {
         }
 
         @Override
-        public void append(List<ShardRecord> records) {
+        public void append(List<CoordinatorRecord> records) {
             log.addAll(records);
         }
 
         @Override
-        public void appendWhole(List<ShardRecord> records) {
+        public void appendAtomically(List<CoordinatorRecord> records) {
             log.addAll(records);
         }
 
@@ -128,7 +128,7 @@ final class QueueStateShardTest {
 
     private void failOver() throws IOException {
         shard = new QueueStateShard((topic, index) -> isTopicDeleted, leaders);
-        for (ShardRecord record : log) {
+        for (CoordinatorRecord record : log) {
             shard.replay(record);
         }
         shard.loaded(turn);

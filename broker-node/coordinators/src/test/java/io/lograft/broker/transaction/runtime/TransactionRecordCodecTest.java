@@ -3,9 +3,9 @@ package io.lograft.broker.transaction.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
@@ -23,8 +23,9 @@ final class TransactionRecordCodecTest {
     @Test
     void everyFieldGoesToTheLogAndBack() throws IOException {
         ProducerEpoch old = new ProducerEpoch(TransactionalProducerIds.of(3, 7), (short) 32_766);
-        List<Participant> participants = List.of(
-                new Participant.Partition(new PartitionId(new TopicId(0, 0), 0)), new Participant.Group("billing"));
+        List<TransactionParticipant> participants = List.of(
+                new TransactionParticipant.Partition(new PartitionId(new TopicId(0, 0), 0)),
+                new TransactionParticipant.Group("billing"));
         TransactionalIdImage image = new TransactionalIdImage(
                 new ProducerEpoch(TransactionalProducerIds.of(3, 8), (short) 0),
                 Optional.of(old),

@@ -1,9 +1,9 @@
 package io.lograft.broker.access.login;
 
 import io.lograft.access.Names;
-import io.lograft.broker.access.Gatekeeper;
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.client.tls.Authorities;
 import io.lograft.client.tls.Certificates;
@@ -42,7 +42,7 @@ public final class BrokerCertificates {
      * How long a certificate check is cached. A connection may stay open for months, while its certificate nears
      * expiry.
      */
-    private static final Duration JUDGEMENT_LIFE = Duration.ofHours(1);
+    private static final Duration RECHECK_INTERVAL = Duration.ofHours(1);
 
     private static final long USERS_LOG_MS = 3_600_000;
     private static final String CHOOSE_NAMES = "Set ssl.principal.mapping.rules on every broker: a rule such as"
@@ -50,20 +50,20 @@ public final class BrokerCertificates {
 
     private final TlsFiles files;
     private final PublicFiles publicFiles;
-    private final SubjectNames subjectNames;
+    private final CertificateSubjectMapper subjectNames;
     private final Supplier<ClusterImage> image;
     private final Clock clock;
-    private final UserCertificates users = new UserCertificates();
+    private final UserCertificateExpiryTracker users = new UserCertificateExpiryTracker();
     private final LongAdder reloadFailures = new LongAdder();
-    private volatile String reloadTrouble = "";
-    private String lastTrouble = "";
+    private volatile String reloadError = "";
+    private String lastError = "";
     private String loggedNote = "";
     private long usersQuietUntilMs = Long.MIN_VALUE;
 
     public BrokerCertificates(
             TlsFiles files,
             PublicFiles publicFiles,
-            SubjectNames subjectNames,
+            CertificateSubjectMapper subjectNames,
             Supplier<ClusterImage> image,
             Clock clock) {
         this.files = files;
@@ -74,7 +74,7 @@ public final class BrokerCertificates {
     }
 
     /** The checks that a broker's files must pass for other brokers to recognise it. */
-    public static TlsFiles.Demand demandOf(BrokerId broker) {
+    public static TlsFiles.Demand requirementsFor(BrokerId broker) {
         return content -> {
             TlsFiles.Own own = content.own()
                     .filter(pair -> Certificates.brokerId(pair.certificate()).equals(OptionalInt.of(broker.value())))
@@ -105,7 +105,7 @@ public final class BrokerCertificates {
     }
 
     /** Returns why the metadata version must not be raised yet, if that would change the names of certificate users. */
-    public Optional<String> upgradeObstacle() {
+    public Optional<String> upgradeBlockedReason() {
         return authorityWithoutRules()
                 .filter(any -> keepsCommonNames())
                 .map(authority -> "users with a certificate of " + authority
@@ -121,7 +121,7 @@ public final class BrokerCertificates {
     }
 
     private boolean hasRules() {
-        return !subjectNames.equals(SubjectNames.WHOLE_SUBJECT);
+        return !subjectNames.equals(CertificateSubjectMapper.WHOLE_SUBJECT);
     }
 
     /**
@@ -147,14 +147,14 @@ public final class BrokerCertificates {
 
     /**
      * Verifies a chain and returns its identity. Only the CA of {@code lograft security} signs for this cluster alone,
-     * so only its users are named by their common name. Those of other CAs are named by {@link SubjectNames}, but see
-     * {@link #keepsCommonNames}.
+     * so only its users are named by their common name. Those of other CAs are named by
+     * {@link CertificateSubjectMapper}, but see {@link #keepsCommonNames}.
      *
      * @throws CertificateException with the cause, if the chain proves no identity
      */
-    public Identity identify(List<X509Certificate> chain, String host) throws CertificateException {
+    public CallerIdentity identify(List<X509Certificate> chain, String host) throws CertificateException {
         if (chain.isEmpty()) {
-            return Identity.anonymous(host);
+            return CallerIdentity.anonymous(host);
         }
         TlsFiles.Content now = files.content();
         X509Certificate leaf = chain.getFirst();
@@ -163,7 +163,7 @@ public final class BrokerCertificates {
         other.orElse(now.authorities()).checkClient(chain);
         OptionalInt broker = Certificates.brokerId(leaf);
         if (other.isEmpty() && broker.isPresent()) {
-            return Identity.broker(broker.getAsInt(), host);
+            return CallerIdentity.broker(broker.getAsInt(), host);
         }
         try {
             String name = other.isEmpty() && (isSignedByLograft(leaf, now) || keepsCommonNames())
@@ -171,28 +171,28 @@ public final class BrokerCertificates {
                     : subjectNames.userOf(leaf.getSubjectX500Principal().getName());
             String user = Names.checkUser(name);
             users.record(user, leaf, now());
-            return new Identity(user, Identity.Proof.CERTIFICATE, host);
+            return new CallerIdentity(user, CallerIdentity.Proof.CERTIFICATE, host);
         } catch (IllegalArgumentException reserved) {
             throw new CertificateException("the certificate names no user: " + reserved.getMessage(), reserved);
         }
     }
 
     /**
-     * Returns the identity of a TLS session, or throws {@link RefusedException}. A connection keeps its user name, so a
-     * user whose name depends on the metadata version must retry until the first metadata has arrived.
+     * Returns the identity of a TLS session, or throws {@link RequestFailedException}. A connection keeps its user
+     * name, so a user whose name depends on the metadata version must retry until the first metadata has arrived.
      */
-    public Identity identify(SSLSession session, String host) {
+    public CallerIdentity identify(SSLSession session, String host) {
         // Checked first, because the metadata may arrive between the two steps.
-        Optional<Failure> lackOfMetadata = Gatekeeper.lackOfMetadata(image.get());
+        Optional<Failure> lackOfMetadata = BrokerAuthorizer.lackOfMetadata(image.get());
         try {
             List<X509Certificate> chain = chainOf(session);
-            Identity who = identify(chain, host);
+            CallerIdentity who = identify(chain, host);
             lackOfMetadata
                     .filter(any -> !who.isBroker() && isNamedByVersion(chain))
-                    .ifPresent(RefusedException::raise);
+                    .ifPresent(RequestFailedException::raise);
             return who;
         } catch (CertificateException refused) {
-            throw RefusedException.unauthenticated(refused.getMessage());
+            throw RequestFailedException.unauthenticated(refused.getMessage());
         }
     }
 
@@ -215,8 +215,8 @@ public final class BrokerCertificates {
      * Returns the current identity of a session, or empty if its certificate is no longer valid. Checks signatures only
      * after a reload, and once an hour.
      */
-    public Optional<Identity> holder(SSLSession session) {
-        record Judged(TlsFiles.Content by, Instant until, Identity holder) {}
+    public Optional<CallerIdentity> holder(SSLSession session) {
+        record Judged(TlsFiles.Content by, Instant until, CallerIdentity holder) {}
         TlsFiles.Content now = files.content();
         if (session.getValue(Judged.class.getName()) instanceof Judged last
                 && last.by().equals(now)
@@ -225,14 +225,15 @@ public final class BrokerCertificates {
         }
         try {
             List<X509Certificate> chain = chainOf(session);
-            Identity holder = identify(chain, "");
+            CallerIdentity holder = identify(chain, "");
             session.putValue(
                     Judged.class.getName(),
                     new Judged(
                             now,
                             chain.isEmpty()
                                     ? Instant.MAX
-                                    : Collections.min(List.of(Certificates.expiry(chain), now().plus(JUDGEMENT_LIFE))),
+                                    : Collections.min(
+                                            List.of(Certificates.expiry(chain), now().plus(RECHECK_INTERVAL))),
                             holder));
             return Optional.of(holder);
         } catch (CertificateException lapsed) {
@@ -271,7 +272,7 @@ public final class BrokerCertificates {
                                 .map(time ->
                                         expiring("the public certificate", time, "replace " + PublicFiles.CERTIFICATE))
                                 .orElse(""),
-                        reloadTrouble)
+                        reloadError)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
     }
@@ -292,7 +293,7 @@ public final class BrokerCertificates {
                 .collect(Collectors.joining("; "));
     }
 
-    public UserCertificates users() {
+    public UserCertificateExpiryTracker users() {
         return users;
     }
 
@@ -310,25 +311,25 @@ public final class BrokerCertificates {
      * Reloads changed certificate files from disk. Logs the warning whenever its text changes, which happens daily for
      * an expiry.
      */
-    public synchronized void look() {
-        String trouble =
+    public synchronized void tick() {
+        String error =
                 Stream.of(reloadOwn(), reloadPublic()).flatMap(Optional::stream).collect(Collectors.joining("; "));
         // An error counts only if it persists, because files that are being copied will match by the next tick.
-        String lasting = trouble.equals(lastTrouble) ? trouble : "";
-        lastTrouble = trouble;
-        if (!lasting.isEmpty() && reloadTrouble.isEmpty()) {
+        String lasting = error.equals(lastError) ? error : "";
+        lastError = error;
+        if (!lasting.isEmpty() && reloadError.isEmpty()) {
             reloadFailures.increment();
         }
-        reloadTrouble = lasting;
+        reloadError = lasting;
         String note = note();
         if (!note.isEmpty() && !note.equals(loggedNote)) {
             LOG.warn("{}", note);
         }
         loggedNote = note;
-        lookAtUsers();
+        checkUserExpiry();
     }
 
-    private void lookAtUsers() {
+    private void checkUserExpiry() {
         users.forgetAbsent(now());
         String note = clock.nowMs() < usersQuietUntilMs ? "" : users.note();
         if (!note.isEmpty()) {

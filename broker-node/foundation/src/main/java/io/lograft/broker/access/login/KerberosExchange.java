@@ -1,8 +1,8 @@
 package io.lograft.broker.access.login;
 
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.FutureErrors;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,16 +26,16 @@ import javax.security.sasl.SaslServer;
  * traffic, so only authentication is offered. The steps run in order on the broker's password worker.
  */
 final class KerberosExchange implements SaslExchange {
-    private final Kerberos kerberos;
+    private final KerberosAcceptor kerberos;
     private final Keytab keytab;
     private final String host;
-    private final SignInWarnings warnings;
+    private final AuthenticationFailureLogger warnings;
     private final Subject keys = new Subject();
-    private TicketLabel ticket;
+    private KerberosTicketHeader ticket;
     private SaslServer server;
     private String principal;
 
-    KerberosExchange(Kerberos kerberos, String host, SignInWarnings warnings) {
+    KerberosExchange(KerberosAcceptor kerberos, String host, AuthenticationFailureLogger warnings) {
         this.kerberos = kerberos;
         this.keytab = kerberos.keytab();
         this.host = host;
@@ -49,8 +49,8 @@ final class KerberosExchange implements SaslExchange {
 
     private Step step(byte[] message) {
         if (ticket == null) {
-            ticket = TicketLabel.of(message).orElseThrow(() -> refuse(TicketFault.NO_TICKET));
-            Optional<TicketFault> fault = TicketFault.before(ticket, keytab, kerberos.service());
+            ticket = KerberosTicketHeader.of(message).orElseThrow(() -> refuse(KerberosTicketFailure.NO_TICKET));
+            Optional<KerberosTicketFailure> fault = KerberosTicketFailure.precheck(ticket, keytab, kerberos.service());
             if (fault.isPresent()) {
                 throw refuse(fault.get());
             }
@@ -68,7 +68,7 @@ final class KerberosExchange implements SaslExchange {
                 return server.evaluateResponse(message);
             });
         } catch (CompletionException failed) {
-            throw refuse(TicketFault.of(FutureErrors.unwrap(failed), ticket, keytab));
+            throw refuse(KerberosTicketFailure.of(FutureErrors.unwrap(failed), ticket, keytab));
         }
     }
 
@@ -79,7 +79,7 @@ final class KerberosExchange implements SaslExchange {
             keys.getPrivateCredentials().add(new KerberosKey(own, key.secretBytes(), key.cipher(), key.version()));
         }
         return Sasl.createSaslServer(
-                Mechanisms.GSSAPI, kerberos.service(), null, Map.of(Sasl.QOP, "auth"), this::authorize);
+                SaslMechanisms.GSSAPI, kerberos.service(), null, Map.of(Sasl.QOP, "auth"), this::authorize);
     }
 
     /** As in Kafka, the principal that the ticket proves counts, and not the name that the client asks for. */
@@ -93,20 +93,20 @@ final class KerberosExchange implements SaslExchange {
     }
 
     /** As in Kafka, the connection outlives its ticket. */
-    private Identity identity() {
+    private CallerIdentity identity() {
         try {
-            return new Identity(kerberos.userOf(principal), Identity.Proof.TICKET, host);
+            return new CallerIdentity(kerberos.userOf(principal), CallerIdentity.Proof.TICKET, host);
         } catch (IllegalArgumentException nameless) {
-            throw refuse(new TicketFault(
-                    TicketFault.Cause.NAME,
-                    "sasl.kerberos.principal.to.local.rules gives no user for " + TopicRules.abbreviate(principal)
-                            + ": " + nameless.getMessage()));
+            throw refuse(new KerberosTicketFailure(
+                    KerberosTicketFailure.Cause.NAME,
+                    "sasl.kerberos.principal.to.local.rules gives no user for "
+                            + TopicNameAndConfigValidator.abbreviate(principal) + ": " + nameless.getMessage()));
         }
     }
 
-    private RefusedException refuse(TicketFault fault) {
+    private RequestFailedException refuse(KerberosTicketFailure fault) {
         warnings.warn(fault.cause().name(), host, fault.refusal().message());
-        return new RefusedException(fault.refusal());
+        return new RequestFailedException(fault.refusal());
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.lograft.broker.access.login;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.model.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param <T> the result of a check
  */
 final class LoginQueue<T> {
-    static final int OF_HOST_MAX = 32;
+    static final int PER_HOST_MAX = 32;
 
     private static final int WAITING_MAX = 256;
 
@@ -29,20 +29,20 @@ final class LoginQueue<T> {
     }
 
     /**
-     * Queues a check, or joins a pending one with the same key. Throws {@link RefusedException} with BUSY if the queue
-     * is full.
+     * Queues a check, or joins a pending one with the same key. Throws {@link RequestFailedException} with BUSY if the
+     * queue is full.
      */
-    synchronized CompletableFuture<T> check(String key, String host, Supplier<T> slowly) {
+    synchronized CompletableFuture<T> check(String key, String host, Supplier<T> slowCheck) {
         waiting.values().removeIf(each -> each.outcome().isDone());
         if (!waiting.containsKey(key)) {
             if (waiting.size() >= WAITING_MAX
                     || waiting.values().stream()
                                     .filter(each -> each.host().equals(host))
                                     .count()
-                            >= OF_HOST_MAX) {
-                throw new RefusedException(ErrorCode.BUSY, "too many sign-ins are waiting at this broker");
+                            >= PER_HOST_MAX) {
+                throw new RequestFailedException(ErrorCode.BUSY, "too many sign-ins are waiting at this broker");
             }
-            waiting.put(key, new Waiting<>(host, CompletableFuture.supplyAsync(slowly, worker)));
+            waiting.put(key, new Waiting<>(host, CompletableFuture.supplyAsync(slowCheck, worker)));
         }
         return waiting.get(key).outcome();
     }

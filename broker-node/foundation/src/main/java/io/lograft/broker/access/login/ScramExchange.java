@@ -3,8 +3,8 @@ package io.lograft.broker.access.login;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import io.lograft.access.StoredPassword;
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class ScramExchange implements SaslExchange {
     private Step challenge(String message) {
         first = match(FIRST, message);
         if (first.group("as") != null && !first.group("as").equals(first.group("user"))) {
-            throw RefusedException.unauthenticated("signing in on behalf of another user is not supported");
+            throw RequestFailedException.unauthenticated("signing in on behalf of another user is not supported");
         }
         password = passwords.apply(user());
         challenge = "r=" + first.group("nonce") + ownNonce + ",s=" + password.salt() + ",i=" + password.iterations();
@@ -57,16 +57,17 @@ final class ScramExchange implements SaslExchange {
         boolean isOurs =
                 last.group("nonce").equals(nonce) || last.group("nonce").equals(first.group("nonce") + nonce);
         if (!isOurs
-                || !new String(Logins.base64(last.group("head")), StandardCharsets.UTF_8).equals(first.group("head"))) {
-            throw RefusedException.unauthenticated("the last message of SCRAM belongs to another exchange");
+                || !new String(CredentialAuthenticator.base64(last.group("head")), StandardCharsets.UTF_8)
+                        .equals(first.group("head"))) {
+            throw RequestFailedException.unauthenticated("the last message of SCRAM belongs to another exchange");
         }
         String messages = first.group("bare") + "," + challenge + "," + last.group("signed");
-        if (!password.isProvedBy(Logins.base64(last.group("proof")), messages)) {
-            throw Logins.wrong(user());
+        if (!password.isProvedBy(CredentialAuthenticator.base64(last.group("proof")), messages)) {
+            throw CredentialAuthenticator.invalidCredentials(user());
         }
         return Step.ofText(
                 "v=" + Base64.getEncoder().encodeToString(password.signature(messages)),
-                Optional.of(Identity.of(password, host)));
+                Optional.of(CallerIdentity.of(password, host)));
     }
 
     private String user() {
@@ -76,7 +77,7 @@ final class ScramExchange implements SaslExchange {
     private static Matcher match(Pattern form, String message) {
         Matcher parts = form.matcher(message);
         if (!parts.matches()) {
-            throw RefusedException.unauthenticated("a message of SCRAM is malformed");
+            throw RequestFailedException.unauthenticated("a message of SCRAM is malformed");
         }
         return parts;
     }

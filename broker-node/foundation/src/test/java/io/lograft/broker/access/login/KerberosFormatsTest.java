@@ -43,20 +43,20 @@ class KerberosFormatsTest {
 
     @Test
     void aTicketNamesItsKey() {
-        assertThat(TicketLabel.of(TICKET)).contains(new TicketLabel(KAFKA, 18, 300));
+        assertThat(KerberosTicketHeader.of(TICKET)).contains(new KerberosTicketHeader(KAFKA, 18, 300));
     }
 
     @Test
     void aDamagedTicketThrowsNothing() {
         for (int length = 0; length < TICKET.length; length++) {
-            assertThat(TicketLabel.of(Arrays.copyOf(TICKET, length))).isEmpty();
+            assertThat(KerberosTicketHeader.of(Arrays.copyOf(TICKET, length))).isEmpty();
         }
         Random random = new Random(61);
         int readable = 0;
         for (int round = 0; round < 5_000; round++) {
             byte[] damaged = TICKET.clone();
             damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-            readable += TicketLabel.of(damaged).isPresent() ? 1 : 0;
+            readable += KerberosTicketHeader.of(damaged).isPresent() ? 1 : 0;
         }
         assertThat(readable).isBetween(1, 4_000);
     }

@@ -28,7 +28,7 @@ public final class ReadCache {
     public static final int BLOCK_BYTES = 1 << 20;
 
     /** The least space that a range takes in a block, which bounds the heap needed to index the ranges. */
-    private static final int RUN_BYTES_MIN = 4 << 10;
+    private static final int RANGE_BYTES_MIN = 4 << 10;
 
     /** Later readers go to the file again, so that the cache does not hide damage from them for long. */
     static final long AGE_MS_MAX = 10_000;
@@ -38,7 +38,7 @@ public final class ReadCache {
     private final long blocksMax;
     private final LongSupplier clockMs;
     /** The cached ranges by origin, and then by base offset. */
-    private final Map<Object, NavigableMap<Long, Kept>> runs = new HashMap<>();
+    private final Map<Object, NavigableMap<Long, CacheEntry>> ranges = new HashMap<>();
     /** The blocks that no loan holds, the least recently used one first. */
     private final SequencedSet<Block> idle = new LinkedHashSet<>();
     /** The block that is being filled. Null before the first read. */
@@ -51,17 +51,17 @@ public final class ReadCache {
     /** Reads batches into a buffer, and verifies them. */
     @FunctionalInterface
     public interface Loading {
-        BatchRun into(ByteBuffer target) throws IOException;
+        CachedBatchRange into(ByteBuffer target) throws IOException;
     }
 
-    private record Kept(Object origin, BatchRun run, Block block, long loadedMs) {}
+    private record CacheEntry(Object origin, CachedBatchRange run, Block block, long loadedMs) {}
 
     private record Space(Block block, ByteBuffer bytes) {}
 
     /** Filled from its start, and emptied as a whole. */
     private static final class Block {
         final ByteBuffer unused = ByteBuffer.allocateDirect(BLOCK_BYTES);
-        final List<Kept> contents = new ArrayList<>();
+        final List<CacheEntry> contents = new ArrayList<>();
         int holdCount;
     }
 
@@ -96,22 +96,22 @@ public final class ReadCache {
     }
 
     /** Returns the entry that contains the offset, and holds its block. Returns null on a miss. */
-    private synchronized Kept holdRun(Object origin, long offset) {
-        NavigableMap<Long, Kept> ofOrigin = runs.get(origin);
-        Map.Entry<Long, Kept> below = ofOrigin == null ? null : ofOrigin.floorEntry(offset);
-        Kept kept = below == null ? null : below.getValue();
-        if (kept == null || kept.run().nextOffset() <= offset || hasExpired(kept)) {
+    private synchronized CacheEntry holdRange(Object origin, long offset) {
+        NavigableMap<Long, CacheEntry> ofOrigin = ranges.get(origin);
+        Map.Entry<Long, CacheEntry> below = ofOrigin == null ? null : ofOrigin.floorEntry(offset);
+        CacheEntry entry = below == null ? null : below.getValue();
+        if (entry == null || entry.run().nextOffset() <= offset || hasExpired(entry)) {
             return null;
         }
         hitCount++;
-        hold(kept.block());
-        return kept;
+        hold(entry.block());
+        return entry;
     }
 
     /** Reserves space in a block, and holds that block. Returns null if none has room. */
     private synchronized Space holdSpace(int bytes) {
         missCount++;
-        int taken = Math.max(bytes, RUN_BYTES_MIN);
+        int taken = Math.max(bytes, RANGE_BYTES_MIN);
         if (taken > BLOCK_BYTES) {
             return null;
         }
@@ -149,23 +149,23 @@ public final class ReadCache {
         return block.contents.isEmpty() || hasExpired(block.contents.getLast());
     }
 
-    private boolean hasExpired(Kept kept) {
-        return clockMs.getAsLong() - kept.loadedMs() > AGE_MS_MAX;
+    private boolean hasExpired(CacheEntry entry) {
+        return clockMs.getAsLong() - entry.loadedMs() > AGE_MS_MAX;
     }
 
     /** Removes an entry from the index, unless a later load of the same range has replaced it. */
-    private void forget(Kept gone) {
-        runs.computeIfPresent(gone.origin(), (origin, ofOrigin) -> {
+    private void forget(CacheEntry gone) {
+        ranges.computeIfPresent(gone.origin(), (origin, ofOrigin) -> {
             ofOrigin.computeIfPresent(
-                    gone.run().baseOffset(), (offset, kept) -> kept.block().equals(gone.block()) ? null : kept);
+                    gone.run().baseOffset(), (offset, entry) -> entry.block().equals(gone.block()) ? null : entry);
             return ofOrigin.isEmpty() ? null : ofOrigin;
         });
     }
 
-    private synchronized void keep(Kept kept) {
-        kept.block().contents.add(kept);
-        runs.computeIfAbsent(kept.origin(), origin -> new TreeMap<>())
-                .put(kept.run().baseOffset(), kept);
+    private synchronized void keep(CacheEntry entry) {
+        entry.block().contents.add(entry);
+        ranges.computeIfAbsent(entry.origin(), origin -> new TreeMap<>())
+                .put(entry.run().baseOffset(), entry);
     }
 
     private void hold(Block block) {
@@ -196,24 +196,24 @@ public final class ReadCache {
         }
 
         /** Returns the cached range that contains this offset, if any. */
-        public Optional<BatchRun> find(Object origin, long offset) {
-            Kept kept = blocksMax == 0 ? null : holdRun(origin, offset);
-            if (kept == null) {
+        public Optional<CachedBatchRange> find(Object origin, long offset) {
+            CacheEntry entry = blocksMax == 0 ? null : holdRange(origin, offset);
+            if (entry == null) {
                 return Optional.empty();
             }
-            held.add(kept.block());
-            return Optional.of(kept.run());
+            held.add(entry.block());
+            return Optional.of(entry.run());
         }
 
         /** Loads a range into a buffer of this size, and caches it if that succeeds. */
-        public BatchRun load(Object origin, int bytes, Loading loading) throws IOException {
+        public CachedBatchRange load(Object origin, int bytes, Loading loading) throws IOException {
             Space space = blocksMax == 0 ? null : holdSpace(bytes);
             if (space == null) {
                 return loading.into(ByteBuffer.allocate(bytes));
             }
             held.add(space.block());
-            BatchRun run = loading.into(space.bytes());
-            keep(new Kept(origin, run, space.block(), clockMs.getAsLong()));
+            CachedBatchRange run = loading.into(space.bytes());
+            keep(new CacheEntry(origin, run, space.block(), clockMs.getAsLong()));
             return run;
         }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.log.compact;
 
-import io.lograft.broker.log.config.RewriteLimit;
+import io.lograft.broker.log.config.BatchRewriteLimit;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
@@ -44,15 +44,15 @@ public final class BatchCleaner {
      * @param nowMs time that is compared with delete horizons
      * @param deleteHorizonMs the horizon for tombstones that have none yet
      */
-    public record Terms(
+    public record Inputs(
             OffsetMap newest,
             long end,
-            CleanedTransactions transactions,
+            CompactionTransactionState transactions,
             KeyHasher hasher,
             long nowMs,
             long deleteHorizonMs) {}
 
-    private final Terms terms;
+    private final Inputs inputs;
     private final BatchRewriter rewriter = new BatchRewriter();
     private final List<DecodedRecord> kept = new ArrayList<>();
     private long recordsRead;
@@ -69,17 +69,17 @@ public final class BatchCleaner {
     private long gapLast;
     private int gapEpoch;
 
-    public BatchCleaner(Terms terms) {
-        this.terms = terms;
+    public BatchCleaner(Inputs inputs) {
+        this.inputs = inputs;
     }
 
     /** Takes the next batch, which follows the one before without a gap and lies alone in the buffer. */
-    public <X extends Exception> void take(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
+    public <X extends Exception> void clean(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
         recordsRead += header.recordCount();
         // Also beyond the end of the map: the new segment has no index of aborts.
-        if (terms.transactions().isAborted(header)) {
+        if (inputs.transactions().isAborted(header)) {
             drop(header, sink);
-        } else if (header.baseOffset() >= terms.end()) {
+        } else if (header.baseOffset() >= inputs.end()) {
             keep(header, bytes, sink);
         } else if (header.isControl()) {
             takeControl(header, bytes, sink);
@@ -90,7 +90,7 @@ public final class BatchCleaner {
 
     private <X extends Exception> void takeControl(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
         Optional<TransactionMarker> marker = TransactionMarker.read(bytes, bytes.position());
-        if (marker.isEmpty() || terms.transactions().isNeeded(marker.get())) {
+        if (marker.isEmpty() || inputs.transactions().isNeeded(marker.get())) {
             keep(header, bytes, sink);
         } else if (!header.hasDeleteHorizon()) {
             RecordCursor records = RecordBatch.at(bytes, bytes.position()).records();
@@ -98,18 +98,18 @@ public final class BatchCleaner {
             while (records.advance()) {
                 kept.add(records.record());
             }
-            nextHorizonMs = Math.min(nextHorizonMs, terms.deleteHorizonMs());
+            nextHorizonMs = Math.min(nextHorizonMs, inputs.deleteHorizonMs());
             rewrite(header, true, sink);
         } else if (!isPastHorizon(header)) {
             nextHorizonMs = Math.min(nextHorizonMs, header.baseTimestampMs());
             keep(header, bytes, sink);
-        } else if (terms.transactions().goneBelowWithout(header) > terms.end()
-                || terms.transactions().isAwaited(header)) {
+        } else if (inputs.transactions().goneBelowWithout(header) > inputs.end()
+                || inputs.transactions().isAwaited(header)) {
             // Followers that lack nothing would start over, or a long refill would never end. The marker goes when the
             // log has grown.
             keep(header, bytes, sink);
         } else {
-            markersGoneBelow = Math.max(markersGoneBelow, terms.transactions().goneBelowWithout(header));
+            markersGoneBelow = Math.max(markersGoneBelow, inputs.transactions().goneBelowWithout(header));
             drop(header, sink);
         }
     }
@@ -118,11 +118,12 @@ public final class BatchCleaner {
         kept.clear();
         boolean hasTombstones = false;
         long goneBelow = 0;
-        RecordCursor records = RecordBatch.at(bytes, bytes.position()).records(RewriteLimit.DECOMPRESSED_BYTES_MAX);
+        RecordCursor records =
+                RecordBatch.at(bytes, bytes.position()).records(BatchRewriteLimit.DECOMPRESSED_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (isNewest(record)) {
-                boolean isDeletion = !record.hasValue() && record.offset() < terms.end();
+                boolean isDeletion = !record.hasValue() && record.offset() < inputs.end();
                 if (isDeletion && isPastHorizon(header) && !hasPassedOversized) {
                     goneBelow = record.offset() + 1;
                 } else {
@@ -140,7 +141,7 @@ public final class BatchCleaner {
         tombstonesGoneBelow = Math.max(tombstonesGoneBelow, goneBelow);
         boolean needsHorizon = hasTombstones && !header.hasDeleteHorizon();
         if (hasTombstones && !hasPassedOversized) {
-            long horizonMs = needsHorizon ? terms.deleteHorizonMs() : header.baseTimestampMs();
+            long horizonMs = needsHorizon ? inputs.deleteHorizonMs() : header.baseTimestampMs();
             nextHorizonMs = Math.min(nextHorizonMs, horizonMs);
         }
         if (kept.isEmpty()) {
@@ -153,37 +154,37 @@ public final class BatchCleaner {
     }
 
     private boolean isNewest(DecodedRecord record) {
-        if (record.offset() >= terms.end()) {
+        if (record.offset() >= inputs.end()) {
             return true;
         }
         if (!record.hasKey()) {
             return false;
         }
-        terms.hasher().hash(record.array(), record.keyPosition(), record.keySizeBytes());
-        return record.offset() >= terms.newest().get(terms.hasher());
+        inputs.hasher().hash(record.array(), record.keyPosition(), record.keySizeBytes());
+        return record.offset() >= inputs.newest().get(inputs.hasher());
     }
 
     private boolean isPastHorizon(BatchHeader header) {
-        return header.hasDeleteHorizon() && terms.nowMs() >= header.baseTimestampMs();
+        return header.hasDeleteHorizon() && inputs.nowMs() >= header.baseTimestampMs();
     }
 
     private <X extends Exception> void keep(BatchHeader header, ByteBuffer bytes, Sink<X> sink) throws X {
         endGap(sink);
         recordsKept += header.recordCount();
-        terms.transactions().kept(header);
+        inputs.transactions().kept(header);
         sink.batch(header, bytes);
     }
 
     private <X extends Exception> void rewrite(BatchHeader header, boolean needsHorizon, Sink<X> sink) throws X {
         changes++;
-        rewriter.begin(header, needsHorizon ? terms.deleteHorizonMs() : BatchRewriter.SAME_HORIZON);
+        rewriter.begin(header, needsHorizon ? inputs.deleteHorizonMs() : BatchRewriter.SAME_HORIZON);
         kept.forEach(rewriter::keep);
         ByteBuffer smaller = rewriter.finish();
         keep(BatchHeader.read(smaller, 0), smaller, sink);
     }
 
     private <X extends Exception> void drop(BatchHeader header, Sink<X> sink) throws X {
-        boolean mayBeRetried = terms.transactions().needsHeader(header);
+        boolean mayBeRetried = inputs.transactions().needsHeader(header);
         changes += header.recordCount() > 0 || (header.hasProducer() && !mayBeRetried) ? 1 : 0;
         if (mayBeRetried) {
             ByteBuffer empty = BatchRewriter.empty(header);

@@ -41,13 +41,13 @@ public final class CompactionPolicy {
      * @param cleanedTo the offset up to which the log is already compacted
      */
     public static Plan plan(
-            List<SegmentShape> segments, long stableEnd, long cleanedTo, CompactionConfig rules, long nowMs) {
+            List<CompactionSegmentInfo> segments, long stableEnd, long cleanedTo, CompactionConfig rules, long nowMs) {
         long end = segments.isEmpty() ? 0 : segments.getFirst().baseOffset();
         long start = Math.max(end, cleanedTo);
         long cleanBytes = 0;
         long dirtyBytes = 0;
         long oldestMs = Long.MAX_VALUE;
-        for (SegmentShape segment : segments) {
+        for (CompactionSegmentInfo segment : segments) {
             boolean isYoung = rules.lagMinMs() > 0 && segment.maxTimestampMs() > nowMs - rules.lagMinMs();
             if (segment.nextOffset() > stableEnd || (isYoung && segment.nextOffset() > start)) {
                 break;
@@ -69,7 +69,7 @@ public final class CompactionPolicy {
     }
 
     /** A compaction with little memory may have stopped within a segment: its bytes are shared out by offsets. */
-    private static long cleanPart(SegmentShape segment, long start) {
+    private static long cleanPart(CompactionSegmentInfo segment, long start) {
         long offsets = segment.nextOffset() - segment.baseOffset();
         long below = Math.clamp(start - segment.baseOffset(), 0, Math.max(0, offsets));
         return offsets <= 0 || below == offsets

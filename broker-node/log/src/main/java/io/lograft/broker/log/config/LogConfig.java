@@ -1,6 +1,6 @@
 package io.lograft.broker.log.config;
 
-import io.lograft.broker.budget.ProducerBudget;
+import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import java.time.Duration;
@@ -19,9 +19,9 @@ public record LogConfig(
         int segmentBytes,
         Duration segmentAge,
         int indexIntervalBytes,
-        TailConfig tail,
+        LogTailCacheConfig tail,
         Duration producerExpiry,
-        ProducerBudget producerBudget,
+        ProducerStateBudget producerBudget,
         Timestamps timestamps,
         CleanupConfig cleanup) {
 
@@ -43,9 +43,9 @@ public record LogConfig(
             1 << 30,
             Duration.ofDays(7),
             4096,
-            TailConfig.DEFAULTS,
+            LogTailCacheConfig.DEFAULTS,
             Duration.ofDays(1),
-            ProducerBudget.UNLIMITED,
+            ProducerStateBudget.UNLIMITED,
             Timestamps.CREATE_TIME,
             CleanupConfig.DEFAULTS);
 
@@ -80,10 +80,10 @@ public record LogConfig(
     }
 
     public LogConfig withTailBytesMax(int bytes) {
-        return withTail(new TailConfig(bytes, tail.age(), tail.budget()));
+        return withTail(new LogTailCacheConfig(bytes, tail.age(), tail.budget()));
     }
 
-    public LogConfig withTail(TailConfig other) {
+    public LogConfig withTail(LogTailCacheConfig other) {
         return new LogConfig(
                 segmentBytes,
                 segmentAge,
@@ -105,7 +105,7 @@ public record LogConfig(
                 segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, producerBudget, timestamps, other);
     }
 
-    public LogConfig withProducerBudget(ProducerBudget budget) {
+    public LogConfig withProducerBudget(ProducerStateBudget budget) {
         return new LogConfig(
                 segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, budget, timestamps, cleanup);
     }

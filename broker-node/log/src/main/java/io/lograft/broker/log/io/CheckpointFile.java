@@ -23,12 +23,12 @@ public final class CheckpointFile {
         if (!store.exists(path)) {
             return Optional.empty();
         }
-        return parse(new String(WholeFile.read(store, path), StandardCharsets.UTF_8));
+        return parse(new String(AtomicFileIo.read(store, path), StandardCharsets.UTF_8));
     }
 
     /** Replaces the file durably and in one step. */
     public static void replace(FileStore store, String path, List<String> entries) throws IOException {
-        WholeFile.replace(store, path, format(entries).getBytes(StandardCharsets.UTF_8));
+        AtomicFileIo.replace(store, path, format(entries).getBytes(StandardCharsets.UTF_8));
     }
 
     static String format(List<String> entries) {

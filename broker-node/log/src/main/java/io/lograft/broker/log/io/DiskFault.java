@@ -61,7 +61,7 @@ public enum DiskFault {
     }
 
     /** The failure in one line: messages of {@link FileSystemException}s are often the path alone. */
-    public static String inWords(Throwable failed) {
+    public static String describe(Throwable failed) {
         return switch (failed) {
             case AccessDeniedException denied -> "permission denied: " + denied.getFile();
             case NoSuchFileException gone -> "no such file or directory: " + gone.getFile();
@@ -77,7 +77,7 @@ public enum DiskFault {
     }
 
     /** True for a lacking permission, which casts no doubt on earlier writes. */
-    public static boolean isDenial(Throwable failed) {
+    public static boolean isPermissionDenied(Throwable failed) {
         return failed instanceof AccessDeniedException;
     }
 }

@@ -14,7 +14,7 @@ final class FileHandle {
     private final NioLogFile file;
     private final FileChannel channel;
     private final AtomicInteger users = new AtomicInteger(1);
-    /** Whether it was used since {@link OpenFiles} looked at it last; a stale value only makes a worse choice. */
+    /** Whether it was used since {@link OpenFileCache} looked at it last; a stale value only makes a worse choice. */
     private boolean isRecent;
 
     /** A handle with one user: the thread that opened it. */

@@ -53,7 +53,7 @@ public interface FileStore {
     /**
      * Returns an unpredictable number for naming a new file. A simulated store returns the same sequence in each run.
      */
-    default long drawNumber() {
+    default long randomLong() {
         return new SecureRandom().nextLong();
     }
 

@@ -28,8 +28,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
  * The {@link FileStore} on a real file system. Thread-safe, but threads must not be interrupted during a call. Only a
- * limited number of open {@link LogFile}s have a descriptor at a time ({@link OpenFiles}), so the store tracks their
- * paths across renames. A directory with open files must not be renamed.
+ * limited number of open {@link LogFile}s have a descriptor at a time ({@link OpenFileCache}), so the store tracks
+ * their paths across renames. A directory with open files must not be renamed.
  */
 public final class NioFileStore implements FileStore {
     /** For a store that is used by a command or a test, with a few files. */
@@ -39,7 +39,7 @@ public final class NioFileStore implements FileStore {
     private static final long BLOCK_BYTES = 4_096;
 
     private final Path root;
-    private final OpenFiles openFiles;
+    private final OpenFileCache openFiles;
     /** Held exclusively while a path is given to another file. */
     private final ReadWriteLock names = new ReentrantReadWriteLock();
 
@@ -49,11 +49,11 @@ public final class NioFileStore implements FileStore {
 
     /** The root must exist. */
     public NioFileStore(Path root) {
-        this(root, new OpenFiles(OPEN_FILES));
+        this(root, new OpenFileCache(OPEN_FILES));
     }
 
     /** The root must exist. Several stores may share the limit of open files. */
-    public NioFileStore(Path root, OpenFiles openFiles) {
+    public NioFileStore(Path root, OpenFileCache openFiles) {
         this.root = root.toAbsolutePath().normalize();
         this.openFiles = openFiles;
     }
@@ -65,7 +65,7 @@ public final class NioFileStore implements FileStore {
         return new NioFileStore(path);
     }
 
-    OpenFiles openFiles() {
+    OpenFileCache openFiles() {
         return openFiles;
     }
 
@@ -83,7 +83,7 @@ public final class NioFileStore implements FileStore {
         Lock lock = lockAgainstRenames();
         try {
             if (mode == OpenMode.REPLACE) {
-                file.opened(openFiles.makingRoom(() -> emptied(path)));
+                file.opened(openFiles.openWithEviction(() -> emptied(path)));
             } else if (!exists(path)) {
                 throw new NoSuchFileException(path);
             }
@@ -124,7 +124,7 @@ public final class NioFileStore implements FileStore {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING);
         } catch (IOException e) {
-            throw named(e);
+            throw classify(e);
         }
     }
 
@@ -175,7 +175,8 @@ public final class NioFileStore implements FileStore {
     @SuppressWarnings("StreamResourceLeak") // the stream that makingRoom returns is closed
     public List<String> list(String directory) throws IOException {
         List<String> names = new ArrayList<>();
-        try (DirectoryStream<Path> entries = openFiles.makingRoom(() -> Files.newDirectoryStream(resolve(directory)))) {
+        try (DirectoryStream<Path> entries =
+                openFiles.openWithEviction(() -> Files.newDirectoryStream(resolve(directory)))) {
             for (Path entry : entries) {
                 names.add(entry.getFileName().toString());
             }
@@ -193,7 +194,7 @@ public final class NioFileStore implements FileStore {
                 throw e;
             }
         } catch (IOException e) {
-            throw named(e);
+            throw classify(e);
         }
     }
 
@@ -210,7 +211,7 @@ public final class NioFileStore implements FileStore {
                 filesByPath.put(to, moved);
             }
         } catch (IOException e) {
-            throw named(e);
+            throw classify(e);
         } finally {
             lock.unlock();
         }
@@ -253,7 +254,7 @@ public final class NioFileStore implements FileStore {
     @Override
     public void syncDirectory(String directory) throws IOException {
         try (FileChannel channel =
-                openFiles.makingRoom(() -> FileChannel.open(resolve(directory), StandardOpenOption.READ))) {
+                openFiles.openWithEviction(() -> FileChannel.open(resolve(directory), StandardOpenOption.READ))) {
             channel.force(true);
         }
     }
@@ -305,7 +306,7 @@ public final class NioFileStore implements FileStore {
      * Converts "no space left" and "quota exceeded" into {@link DiskFullException}. The JDK reports them only in the
      * message, which differs between C libraries, so the free space is checked too.
      */
-    IOException named(IOException failure) {
+    IOException classify(IOException failure) {
         return isFull(String.valueOf(failure.getMessage()))
                 ? new DiskFullException(failure.getMessage(), failure)
                 : failure;

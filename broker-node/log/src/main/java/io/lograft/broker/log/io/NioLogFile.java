@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A {@link LogFile} on a real file system. {@link OpenFiles} closes its descriptor when it is idle, and the next use
- * reopens it by path.
+ * A {@link LogFile} on a real file system. {@link OpenFileCache} closes its descriptor when it is idle, and the next
+ * use reopens it by path.
  *
  * <p>The OS may forget a failed write-back of a closed file. So the next fsync reads back the small appends that were
- * unsynced when the descriptor was closed ({@link UnforcedRun}). Any other changes are fsynced before it is closed. If
- * that fails, the next write or fsync throws.
+ * unsynced when the descriptor was closed ({@link UnsyncedWriteChecksum}). Any other changes are fsynced before it is
+ * closed. If that fails, the next write or fsync throws.
  *
  * <p>Lock order: {@code forcing}, the store's names, this object's monitor, the open files.
  */
@@ -36,10 +36,10 @@ final class NioLogFile implements LogFile {
     private IOException failure;
 
     /** Null if nothing has changed since the last fsync began. Also read without the monitor. */
-    private final AtomicReference<UnforcedRun> run = new AtomicReference<>();
+    private final AtomicReference<UnsyncedWriteChecksum> run = new AtomicReference<>();
 
     /** The number of ranges that must still be read back, including those whose fsync is in flight. */
-    private int doubtedRuns;
+    private int rangesToVerify;
 
     NioLogFile(NioFileStore store, String path, boolean isWritable) {
         this.store = store;
@@ -91,7 +91,7 @@ final class NioLogFile implements LogFile {
         FileHandle open = handle.get();
         boolean isOpen = open != null && open.retain();
         if (!isOpen) {
-            open = store.openFiles().makingRoom(this::reopen);
+            open = store.openFiles().openWithEviction(this::reopen);
         }
         try {
             return use.of(open.channel());
@@ -132,7 +132,7 @@ final class NioLogFile implements LogFile {
 
     /** Returns true if closing the descriptor may need an fsync. Takes no lock, so the result may be stale. */
     boolean mayNeedForceToClose() {
-        UnforcedRun unforced = run.get();
+        UnsyncedWriteChecksum unforced = run.get();
         return unforced != null && !unforced.isComplete();
     }
 
@@ -140,13 +140,13 @@ final class NioLogFile implements LogFile {
     synchronized void closeRetired(FileHandle retired) {
         handle.compareAndSet(retired, null);
         try (FileChannel channel = retired.channel()) {
-            UnforcedRun unforced = run.get();
+            UnsyncedWriteChecksum unforced = run.get();
             if (unforced != null && !unforced.isComplete()) {
                 force(channel);
                 forcedWrites = writes;
             } else if (unforced != null && !unforced.isInDoubt()) {
-                unforced.doubt();
-                doubtedRuns++;
+                unforced.markInDoubt();
+                rangesToVerify++;
             }
         } catch (IOException failed) {
             failure = failed;
@@ -181,13 +181,13 @@ final class NioLogFile implements LogFile {
     @Override
     public void write(long position, ByteBuffer... sources) throws IOException {
         checkFailure();
-        boolean continuesRun = sources.length == 1 && continuesRun(position, sources[0]);
-        if (!continuesRun) {
-            endRun();
+        boolean continuesRange = sources.length == 1 && continuesRange(position, sources[0]);
+        if (!continuesRange) {
+            endRange();
         }
         try {
             use(channel -> {
-                ByteBuffer bytes = continuesRun ? sources[0].duplicate() : null;
+                ByteBuffer bytes = continuesRange ? sources[0].duplicate() : null;
                 boolean isWhole = false;
                 try {
                     if (sources.length == 1) {
@@ -197,7 +197,7 @@ final class NioLogFile implements LogFile {
                     }
                     isWhole = true;
                 } finally {
-                    if (continuesRun && isWhole) {
+                    if (continuesRange && isWhole) {
                         appended(position, bytes);
                     } else {
                         changed();
@@ -206,7 +206,7 @@ final class NioLogFile implements LogFile {
                 return null;
             });
         } catch (IOException e) {
-            throw store.named(e);
+            throw store.classify(e);
         }
     }
 
@@ -228,22 +228,22 @@ final class NioLogFile implements LogFile {
         }
     }
 
-    private synchronized boolean continuesRun(long position, ByteBuffer bytes) {
+    private synchronized boolean continuesRange(long position, ByteBuffer bytes) {
         return run.get() == null || run.get().isContinuedBy(position, bytes.remaining());
     }
 
     /** Precedes a change that may overwrite or cut off appends, which could not be read back afterwards. */
-    private void endRun() throws IOException {
-        while (!endRunUnlessInDoubt()) {
+    private void endRange() throws IOException {
+        while (!endRangeUnlessInDoubt()) {
             force();
         }
     }
 
-    private synchronized boolean endRunUnlessInDoubt() {
-        if (doubtedRuns == 0 && run.get() != null) {
-            run.get().breakOff();
+    private synchronized boolean endRangeUnlessInDoubt() {
+        if (rangesToVerify == 0 && run.get() != null) {
+            run.get().markIncomplete();
         }
-        return doubtedRuns == 0;
+        return rangesToVerify == 0;
     }
 
     private synchronized void appended(long position, ByteBuffer bytes) {
@@ -251,13 +251,13 @@ final class NioLogFile implements LogFile {
     }
 
     private synchronized void changed() {
-        countWrite().breakOff();
+        countWrite().markIncomplete();
     }
 
-    private synchronized UnforcedRun countWrite() {
+    private synchronized UnsyncedWriteChecksum countWrite() {
         writes++;
         if (run.get() == null) {
-            run.set(new UnforcedRun());
+            run.set(new UnsyncedWriteChecksum());
         }
         return run.get();
     }
@@ -271,7 +271,7 @@ final class NioLogFile implements LogFile {
     @Override
     public void truncate(long sizeBytes) throws IOException {
         if (sizeBytes() > sizeBytes) {
-            endRun();
+            endRange();
             use(channel -> {
                 channel.truncate(sizeBytes);
                 changed();
@@ -301,7 +301,7 @@ final class NioLogFile implements LogFile {
     }
 
     private Void force(FileChannel channel) throws IOException {
-        UnforcedRun covered = takeRun();
+        UnsyncedWriteChecksum covered = takeRange();
         try {
             channel.force(false);
             if (covered != null && covered.isInDoubt()) {
@@ -318,16 +318,16 @@ final class NioLogFile implements LogFile {
         }
     }
 
-    private synchronized UnforcedRun takeRun() {
+    private synchronized UnsyncedWriteChecksum takeRange() {
         return run.getAndSet(null);
     }
 
-    private void readBack(UnforcedRun doubted, FileChannel channel) throws IOException {
+    private void readBack(UnsyncedWriteChecksum doubted, FileChannel channel) throws IOException {
         if (!doubted.isIntactIn(channel)) {
             throw new IOException("the disk has lost writes to a file while that was closed");
         }
         synchronized (this) {
-            doubtedRuns--;
+            rangesToVerify--;
         }
     }
 

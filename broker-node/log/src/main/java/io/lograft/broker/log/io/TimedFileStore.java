@@ -77,8 +77,8 @@ public final class TimedFileStore implements FileStore {
     }
 
     @Override
-    public long drawNumber() {
-        return store.drawNumber();
+    public long randomLong() {
+        return store.randomLong();
     }
 
     @Override

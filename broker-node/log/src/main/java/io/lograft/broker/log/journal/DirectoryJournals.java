@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * The journals of one log directory: the one that this process writes, and those that crashed processes have left. A
- * journal is kept for as long as a {@link JournalMark} names it. Safe for use by several threads.
+ * journal is kept for as long as a {@link JournaledSegmentMark} names it. Safe for use by several threads.
  */
 public final class DirectoryJournals {
     /** On a small disk, the journal takes at most this part. */
@@ -26,7 +26,7 @@ public final class DirectoryJournals {
     private final Map<JournalId, JournalIndex> read = new HashMap<>();
     private final Set<JournalId> kept = new HashSet<>();
     /** This process's journal, or null if it has none. */
-    private LogJournal own;
+    private WriteAheadJournal current;
 
     public DirectoryJournals(FileStore store) throws IOException {
         this.store = store;
@@ -40,15 +40,15 @@ public final class DirectoryJournals {
     }
 
     /** Begins this process's journal, which writes nothing yet. Empty if the size or the disk is too small for one. */
-    public synchronized Optional<LogJournal> begin(int sizeBytesMax) throws IOException {
-        Check.that(own == null, store + " has a journal already");
+    public synchronized Optional<WriteAheadJournal> begin(int sizeBytesMax) throws IOException {
+        Check.that(current == null, store + " has a journal already");
         int sizeBytes = (int) Math.min(sizeBytesMax, store.totalBytes() / DISK_PART);
-        own = sizeBytes < LogJournal.SIZE_BYTES_MIN ? null : new LogJournal(store, sizeBytes);
-        return Optional.ofNullable(own);
+        current = sizeBytes < WriteAheadJournal.SIZE_BYTES_MIN ? null : new WriteAheadJournal(store, sizeBytes);
+        return Optional.ofNullable(current);
     }
 
     /** Returns the journal damage that hides where the log with this mark ended, or empty if its end is known. */
-    public Optional<String> damageOf(JournalMark mark) throws IOException {
+    public Optional<String> damageOf(JournaledSegmentMark mark) throws IOException {
         return indexOf(mark.journal()).damageOf(mark);
     }
 
@@ -56,12 +56,12 @@ public final class DirectoryJournals {
      * Present if damaged blocks may have had entries of this mark, so that only its segment can have their batches. The
      * log has reached this offset at least.
      */
-    public OptionalLong missingEndOf(JournalMark mark) throws IOException {
+    public OptionalLong missingEndOf(JournaledSegmentMark mark) throws IOException {
         return indexOf(mark.journal()).missingEndOf(mark);
     }
 
     /** Reads the entries to replay for a mark, in the order of writing. */
-    public void forEachEntry(JournalMark mark, JournalIndex.Reader reader) throws IOException {
+    public void forEachEntry(JournaledSegmentMark mark, JournalIndex.Reader reader) throws IOException {
         JournalIndex index = indexOf(mark.journal());
         if (index.hasEntries(mark)) {
             try (LogFile file = store.open(mark.journal().fileName(), FileStore.OpenMode.READ)) {
@@ -72,7 +72,7 @@ public final class DirectoryJournals {
 
     /** Returns a journal's index. It is empty for this process's journal, whose segments have lost nothing. */
     private synchronized JournalIndex indexOf(JournalId id) throws IOException {
-        if (own != null && own.id().equals(id)) {
+        if (current != null && current.id().equals(id)) {
             return JournalIndex.EMPTY;
         }
         if (!read.containsKey(id)) {
@@ -136,8 +136,8 @@ public final class DirectoryJournals {
     /** Closes and deletes this process's journal, unless one of these partition directories still relies on it. */
     public synchronized void closeCleanly(List<String> partitions) throws IOException {
         close();
-        if (own != null && store.exists(own.id().fileName()) && !mayBeNamedIn(partitions, own.id())) {
-            store.delete(own.id().fileName());
+        if (current != null && store.exists(current.id().fileName()) && !mayBeNamedIn(partitions, current.id())) {
+            store.delete(current.id().fileName());
         }
     }
 
@@ -158,14 +158,14 @@ public final class DirectoryJournals {
     }
 
     public synchronized void close() throws IOException {
-        if (own != null) {
-            own.close();
+        if (current != null) {
+            current.close();
         }
     }
 
     private List<JournalId> namedIn(String partition) throws IOException {
-        return JournalMark.among(store.list(partition)).stream()
-                .map(JournalMark::journal)
+        return JournaledSegmentMark.among(store.list(partition)).stream()
+                .map(JournaledSegmentMark::journal)
                 .toList();
     }
 }

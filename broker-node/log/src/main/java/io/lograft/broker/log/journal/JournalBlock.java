@@ -48,12 +48,12 @@ public record JournalBlock(long sequence, long neededFrom, int entriesBytes) {
     }
 
     /** Completes a buffer that has the entries in their place, and returns the pages to write. */
-    ByteBuffer seal(ByteBuffer buffer, JournalId journal, Optional<JournalRecap> recap) {
+    ByteBuffer seal(ByteBuffer buffer, JournalId journal, Optional<JournalBlockSummary> recap) {
         ByteBuffer pages = buffer.clear()
                 .slice(
                         0,
                         sizeBytes(entriesBytes
-                                + recap.map(JournalRecap::sizeBytes).orElse(0)));
+                                + recap.map(JournalBlockSummary::sizeBytes).orElse(0)));
         pages.putInt(MAGIC).putInt(0).putLong(journal.value());
         pages.putLong(sequence).putLong(neededFrom).putInt(entriesBytes);
         pages.position(HEADER_BYTES + entriesBytes);

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * The header of an entry in the write-ahead journal. It describes consecutive batches of one segment, whose bytes
  * follow it in the block.
  *
- * @param mark the number of the segment's {@link JournalMark}
+ * @param mark the number of the segment's {@link JournaledSegmentMark}
  * @param position where the batches begin in the segment's file
  * @param nextOffset the offset after the last batch
  */

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * Indexes the entries of a crashed process's write-ahead journal by segment ({@link JournalMark}), for the replay. It
- * keeps only their positions: 4 bytes of heap for an entry of more than 100 bytes. Immutable.
+ * Indexes the entries of a crashed process's write-ahead journal by segment ({@link JournaledSegmentMark}), for the
+ * replay. It keeps only their positions: 4 bytes of heap for an entry of more than 100 bytes. Immutable.
  */
 public final class JournalIndex {
     /** Takes an entry with its batches. */
@@ -21,22 +21,22 @@ public final class JournalIndex {
         void accept(JournalEntry entry, ByteBuffer batches) throws IOException;
     }
 
-    static final JournalIndex EMPTY = new JournalIndex(Map.of(), Optional.empty(), new JournalGaps(0));
+    static final JournalIndex EMPTY = new JournalIndex(Map.of(), Optional.empty(), new MissingJournalBlockTracker(0));
 
     /** By the number of the mark, in the order of writing. */
     private final Map<Long, int[]> positions;
 
     private final Optional<String> damage;
-    private final JournalGaps gaps;
+    private final MissingJournalBlockTracker gaps;
 
-    private JournalIndex(Map<Long, int[]> positions, Optional<String> damage, JournalGaps gaps) {
+    private JournalIndex(Map<Long, int[]> positions, Optional<String> damage, MissingJournalBlockTracker gaps) {
         this.positions = positions;
         this.damage = damage;
         this.gaps = gaps;
     }
 
     static JournalIndex damaged(String damage) {
-        return new JournalIndex(Map.of(), Optional.of(damage), JournalGaps.unknown());
+        return new JournalIndex(Map.of(), Optional.of(damage), MissingJournalBlockTracker.unknown());
     }
 
     public static JournalIndex read(JournalId id, JournalContents.Source file, long sizeBytes) throws IOException {
@@ -44,7 +44,8 @@ public final class JournalIndex {
         if (contents.blocks().isEmpty()) {
             return damaged(contents.damage().orElse("it has no whole block"));
         }
-        JournalGaps gaps = new JournalGaps(contents.blocks().getLast().header().neededFrom());
+        MissingJournalBlockTracker gaps = new MissingJournalBlockTracker(
+                contents.blocks().getLast().header().neededFrom());
         Map<Long, IntStream.Builder> found = new HashMap<>();
         for (JournalContents.Block block : contents.blocks()) {
             Optional<List<JournalContents.Stored>> entries = contents.entriesOf(block, file);
@@ -64,21 +65,22 @@ public final class JournalIndex {
         return new JournalIndex(positions, contents.damage(), gaps);
     }
 
-    Optional<String> damageOf(JournalMark mark) {
+    Optional<String> damageOf(JournaledSegmentMark mark) {
         return gaps.knowsEndOf(mark) ? Optional.empty() : damage;
     }
 
-    OptionalLong missingEndOf(JournalMark mark) {
+    OptionalLong missingEndOf(JournaledSegmentMark mark) {
         return gaps.missingEndOf(mark);
     }
 
     /** False if damage may have taken entries of this mark. */
-    public boolean isWholeFor(JournalMark mark) {
+    public boolean isWholeFor(JournaledSegmentMark mark) {
         return damageOf(mark).isEmpty() && missingEndOf(mark).isEmpty();
     }
 
     /** The entries of a mark, by the position of their batches in the journal. */
-    public Map<Long, JournalEntry> entriesOf(JournalMark mark, JournalContents.Source file) throws IOException {
+    public Map<Long, JournalEntry> entriesOf(JournaledSegmentMark mark, JournalContents.Source file)
+            throws IOException {
         Map<Long, JournalEntry> entries = new LinkedHashMap<>();
         for (int position : positions.getOrDefault(mark.number(), new int[0])) {
             JournalEntry entry = JournalEntry.read(JournalContents.bytes(file, position, JournalEntry.HEADER_BYTES));
@@ -87,12 +89,12 @@ public final class JournalIndex {
         return entries;
     }
 
-    boolean hasEntries(JournalMark mark) {
+    boolean hasEntries(JournaledSegmentMark mark) {
         return positions.containsKey(mark.number());
     }
 
     /** Reads the entries of a mark that {@link #hasEntries}, in the order of writing. */
-    void forEach(JournalMark mark, JournalContents.Source file, Reader reader) throws IOException {
+    void forEach(JournaledSegmentMark mark, JournalContents.Source file, Reader reader) throws IOException {
         for (int position : positions.get(mark.number())) {
             JournalEntry entry = JournalEntry.read(JournalContents.bytes(file, position, JournalEntry.HEADER_BYTES));
             reader.accept(

@@ -1,8 +1,8 @@
 package io.lograft.broker.log.move;
 
-import io.lograft.broker.log.io.DeletedTrees;
+import io.lograft.broker.log.io.DeferredDirectoryDeleter;
+import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.io.FittedName;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -28,19 +28,19 @@ public final class FutureReplicas {
     private static final String FUTURE_SUFFIX = "-future";
 
     private final FileStore store;
-    private final DeletedTrees deleted;
+    private final DeferredDirectoryDeleter deleted;
 
     /** Works on the copies in one log directory. */
     public FutureReplicas(FileStore store) {
         this.store = store;
-        this.deleted = new DeletedTrees(store);
+        this.deleted = new DeferredDirectoryDeleter(store);
     }
 
-    /** Marks incomplete copies for deletion by {@link DeletedTrees}. Must be called at startup. */
-    public void giveAwayUnfinished() throws IOException {
+    /** Marks incomplete copies for deletion by {@link DeferredDirectoryDeleter}. Must be called at startup. */
+    public void markUnfinishedForDeletion() throws IOException {
         for (String name : store.list("")) {
             if (name.endsWith(COPYING_SUFFIX) && store.isDirectory(name)) {
-                deleted.giveAway(name, name.substring(0, name.length() - COPYING_SUFFIX.length()), "");
+                deleted.markForDeletion(name, name.substring(0, name.length() - COPYING_SUFFIX.length()), "");
             }
         }
     }
@@ -77,7 +77,7 @@ public final class FutureReplicas {
      * later purge.
      */
     String begin(TopicPartition name, TopicId topic) throws IOException {
-        giveAway(name, topic);
+        markForDeletion(name, topic);
         dropUnfinished(name, topic);
         String copying = named(name, topic, COPYING_SUFFIX);
         store.createDirectory(copying);
@@ -106,10 +106,10 @@ public final class FutureReplicas {
         store.syncDirectory("");
     }
 
-    /** Marks a complete copy, if there is one, for deletion by {@link DeletedTrees}. */
-    public void giveAway(TopicPartition name, TopicId topic) throws IOException {
+    /** Marks a complete copy, if there is one, for deletion by {@link DeferredDirectoryDeleter}. */
+    public void markForDeletion(TopicPartition name, TopicId topic) throws IOException {
         if (has(name, topic)) {
-            deleted.giveAway(directoryName(name, topic), name.topic(), rest(name, topic));
+            deleted.markForDeletion(directoryName(name, topic), name.topic(), rest(name, topic));
         }
     }
 
@@ -124,7 +124,7 @@ public final class FutureReplicas {
     }
 
     private static String named(TopicPartition name, TopicId topic, String suffix) {
-        return FittedName.of(name.topic(), rest(name, topic) + suffix);
+        return DirectoryNameTruncator.of(name.topic(), rest(name, topic) + suffix);
     }
 
     private static String rest(TopicPartition name, TopicId topic) {

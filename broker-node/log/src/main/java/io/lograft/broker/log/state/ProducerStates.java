@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
  *
  * <p>An unknown producer must start at sequence 0, or with the batch that it rewinds to after UNKNOWN_PRODUCER. So it
  * can continue after {@code producer.id.expiration.ms} or a topic deletion. Accepting any sequence at once would let a
- * second batch overtake a lost first one. Named producers have different rules; see {@link NamedSequences}.
+ * second batch overtake a lost first one. Named producers have different rules; see
+ * {@link NamedProducerSequenceChecker}.
  *
  * <p>For a transactional producer it also holds the number of the last marker and the first offset of the open
  * transaction. Every marker in the log is applied, because the leader decides which are appended. A producer with an
@@ -111,11 +112,11 @@ public final class ProducerStates {
     /** Tables do not shrink by themselves, so they are rebuilt when they had this many times the producers. */
     private static final int SHRINK_FACTOR = 8;
 
-    private Map<Long, KnownProducer> producers = new HashMap<>();
+    private Map<Long, CachedProducerState> producers = new HashMap<>();
     // Each producer is once in one of the three queues.
-    private final ExpiryQueue plainExpiry = new ExpiryQueue();
-    private final ExpiryQueue transactionalExpiry = new ExpiryQueue();
-    private final ExpiryQueue namedExpiry = new ExpiryQueue();
+    private final ProducerExpiryQueue plainExpiry = new ProducerExpiryQueue();
+    private final ProducerExpiryQueue transactionalExpiry = new ProducerExpiryQueue();
+    private final ProducerExpiryQueue namedExpiry = new ProducerExpiryQueue();
     private int peakCount;
 
     private final UnstableTransactions unstable = new UnstableTransactions();
@@ -146,12 +147,13 @@ public final class ProducerStates {
         if (!batch.hasProducer() || batch.isControl()) {
             return SequenceCheck.NEW;
         }
-        KnownProducer known = producers.get(batch.producerId());
+        CachedProducerState known = producers.get(batch.producerId());
         if (NamedProducerId.isNamed(batch.producerId())) {
             // A user's producer continues the sequences written under its name alone: before the cluster kept users
             // apart, or before the client authenticated.
-            KnownProducer named = known == null && sent.idOfName() != 0 ? producers.get(sent.idOfName()) : known;
-            return NamedSequences.check(named == null || named.batches.isEmpty() ? null : named.batches, batch, sent);
+            CachedProducerState named = known == null && sent.idOfName() != 0 ? producers.get(sent.idOfName()) : known;
+            return NamedProducerSequenceChecker.check(
+                    named == null || named.batches.isEmpty() ? null : named.batches, batch, sent);
         }
         if (known == null) {
             return checkFirst(batch, sent);
@@ -221,7 +223,7 @@ public final class ProducerStates {
         if (!batch.hasProducer() || batch.isControl()) {
             return;
         }
-        KnownProducer producer = touch(batch.producerId(), batch.maxTimestampMs(), nowMs);
+        CachedProducerState producer = touch(batch.producerId(), batch.maxTimestampMs(), nowMs);
         producer.add(new Entry(
                 batch.producerId(),
                 batch.producerEpoch(),
@@ -245,7 +247,7 @@ public final class ProducerStates {
     }
 
     private Optional<AbortedTransaction> ended(TransactionMarker marker, BatchHeader batch, long nowMs) {
-        KnownProducer producer = touch(marker.producerId(), batch.maxTimestampMs(), nowMs);
+        CachedProducerState producer = touch(marker.producerId(), batch.maxTimestampMs(), nowMs);
         hasTransactions = true;
         producer.markerNumber = marker.number();
         if (marker.producerEpoch() > producer.epoch) {
@@ -265,21 +267,21 @@ public final class ProducerStates {
                         producer.id, firstOffset, batch.baseOffset(), unstable.firstOpenOffset(batch.nextOffset())));
     }
 
-    private KnownProducer touch(long producerId, long timestampMs, long nowMs) {
-        KnownProducer producer = producers.computeIfAbsent(producerId, KnownProducer::new);
+    private CachedProducerState touch(long producerId, long timestampMs, long nowMs) {
+        CachedProducerState producer = producers.computeIfAbsent(producerId, CachedProducerState::new);
         producer.timestampMs = timestampMs;
         producer.appendedMs = nowMs;
         return producer;
     }
 
-    private void queueIfNew(KnownProducer producer) {
+    private void queueIfNew(CachedProducerState producer) {
         if (!producer.isQueued) {
             producer.isQueued = true;
             queue(producer);
         }
     }
 
-    private void queue(KnownProducer producer) {
+    private void queue(CachedProducerState producer) {
         if (producer.hasLastingName()) {
             namedExpiry.add(producer);
         } else {
@@ -287,7 +289,7 @@ public final class ProducerStates {
         }
     }
 
-    private void open(KnownProducer producer, long firstOffset, long nowMs) {
+    private void open(CachedProducerState producer, long firstOffset, long nowMs) {
         hasTransactions = true;
         producer.openOffset = firstOffset;
         producer.openedMs = nowMs;
@@ -320,7 +322,7 @@ public final class ProducerStates {
 
     /** Restores an entry of a snapshot; those of one producer come in the order of their offsets. */
     public void restore(Entry entry) {
-        KnownProducer producer = touch(entry.producerId(), entry.appendedMs(), entry.appendedMs());
+        CachedProducerState producer = touch(entry.producerId(), entry.appendedMs(), entry.appendedMs());
         if (entry.hasBatch()) {
             producer.add(entry);
         } else {
@@ -364,7 +366,7 @@ public final class ProducerStates {
         dropOldest(namedExpiry, parts);
     }
 
-    private void dropOldest(ExpiryQueue queue, int parts) {
+    private void dropOldest(ProducerExpiryQueue queue, int parts) {
         expire(queue, Long.MAX_VALUE, queue.size() - Math.ceilDiv(queue.size(), parts));
     }
 
@@ -381,13 +383,13 @@ public final class ProducerStates {
         expire(transactionalExpiry, nowMs - SURPLUS_KEPT_MS, PRODUCERS_AIM);
     }
 
-    private void expire(ExpiryQueue queue, long beforeMs, int keptCount) {
+    private void expire(ProducerExpiryQueue queue, long beforeMs, int keptCount) {
         peakCount = Math.max(peakCount, count());
         queue.expire(beforeMs, keptCount, producer -> producers.remove(producer.id), this::queue);
         if (count() < peakCount / SHRINK_FACTOR) {
             peakCount = count();
             producers = new HashMap<>(producers);
-            List.of(plainExpiry, transactionalExpiry, namedExpiry).forEach(ExpiryQueue::trimToSize);
+            List.of(plainExpiry, transactionalExpiry, namedExpiry).forEach(ProducerExpiryQueue::trimToSize);
         }
     }
 
@@ -397,18 +399,18 @@ public final class ProducerStates {
     }
 
     public ProducerStatus status(long producerId) {
-        KnownProducer producer = producers.get(producerId);
+        CachedProducerState producer = producers.get(producerId);
         return producer == null ? ProducerStatus.unknown(producerId) : producer.status();
     }
 
     public List<ProducerStatus> statuses() {
-        return producers.values().stream().map(KnownProducer::status).toList();
+        return producers.values().stream().map(CachedProducerState::status).toList();
     }
 
     /** The producers with an open transaction, the oldest transaction first. */
     public List<ProducerStatus> openTransactions() {
         return hasTransactions
-                ? unstable.open().stream().map(KnownProducer::status).toList()
+                ? unstable.open().stream().map(CachedProducerState::status).toList()
                 : List.of();
     }
 
@@ -476,8 +478,8 @@ public final class ProducerStates {
     }
 
     /** What compaction has to keep below an offset, from which on the log may be truncated. */
-    public NeededBatches neededBelow(long offset) {
-        return new NeededBatches(producers.values(), offset);
+    public BatchesKeptForProducerState neededBelow(long offset) {
+        return new BatchesKeptForProducerState(producers.values(), offset);
     }
 
     /**
@@ -487,7 +489,7 @@ public final class ProducerStates {
      */
     public List<Entry> entriesBelow(long offset) {
         List<Entry> below = new ArrayList<>();
-        for (KnownProducer producer : producers.values()) {
+        for (CachedProducerState producer : producers.values()) {
             Deque<Entry> known = producer.batches;
             Entry oldest = known.getFirst();
             if (oldest.lastOffset() < offset) {

@@ -16,13 +16,13 @@ final class UnstableTransactions {
     private record Ended(long firstOffset, long markerOffset) {}
 
     /** By first offset. */
-    private final NavigableMap<Long, KnownProducer> open = new TreeMap<>();
+    private final NavigableMap<Long, CachedProducerState> open = new TreeMap<>();
     /** In the order of the markers. */
     private final Deque<Ended> ended = new ArrayDeque<>();
 
     private final NavigableSet<Long> firstOffsetsOfEnded = new TreeSet<>();
 
-    void opened(KnownProducer producer) {
+    void opened(CachedProducerState producer) {
         open.put(producer.openOffset, producer);
     }
 
@@ -37,7 +37,7 @@ final class UnstableTransactions {
     }
 
     /** The producers with an open transaction, the oldest transaction first. */
-    Collection<KnownProducer> open() {
+    Collection<CachedProducerState> open() {
         return open.values();
     }
 

@@ -55,7 +55,7 @@ final class ReadCacheTest {
 
     @Test
     void anExpiredBlockIsOverwrittenBeforeTheCacheGrows() throws IOException {
-        BatchRun expired = loadAndSend(0, BLOCK_BYTES);
+        CachedBatchRange expired = loadAndSend(0, BLOCK_BYTES);
         nowMs = ReadCache.AGE_MS_MAX + 1;
 
         loadAndSend(10, BLOCK_BYTES);
@@ -76,8 +76,8 @@ final class ReadCacheTest {
     @Test
     void whileAllBlocksAreHeldAReadGetsTheHeap() throws IOException {
         ReadCache.Loan stalled = cache.loan();
-        BatchRun first = load(stalled, 0, BLOCK_BYTES);
-        BatchRun second = load(stalled, 10, BLOCK_BYTES);
+        CachedBatchRange first = load(stalled, 0, BLOCK_BYTES);
+        CachedBatchRange second = load(stalled, 10, BLOCK_BYTES);
 
         assertThat(loadAndSend(20, BLOCK_BYTES).bytes().isDirect()).isFalse();
         assertThat(has(20)).isFalse();
@@ -140,10 +140,10 @@ final class ReadCacheTest {
         boolean areIntact = true;
         for (int answer = 0; answer < 2_000; answer++) {
             try (ReadCache.Loan loan = cache.loan()) {
-                List<BatchRun> runs = new ArrayList<>();
+                List<CachedBatchRange> runs = new ArrayList<>();
                 for (int partition = 0; partition < 3; partition++) {
                     long offset = 10L * random.nextInt(100);
-                    Optional<BatchRun> found = loan.find(FILE, offset);
+                    Optional<CachedBatchRange> found = loan.find(FILE, offset);
                     runs.add(found.isPresent() ? found.get() : load(loan, offset, 16 + random.nextInt(100_000)));
                 }
                 areIntact &= runs.stream().allMatch(ReadCacheTest::isIntact);
@@ -158,21 +158,21 @@ final class ReadCacheTest {
         }
     }
 
-    private BatchRun loadAndSend(long offset, int bytes) throws IOException {
+    private CachedBatchRange loadAndSend(long offset, int bytes) throws IOException {
         try (ReadCache.Loan loan = cache.loan()) {
             return load(loan, offset, bytes);
         }
     }
 
-    private static BatchRun load(ReadCache.Loan loan, long offset, int bytes) throws IOException {
+    private static CachedBatchRange load(ReadCache.Loan loan, long offset, int bytes) throws IOException {
         return loan.load(
                 FILE,
                 bytes,
-                target -> new BatchRun(
+                target -> new CachedBatchRange(
                         offset, offset + 10, target.putLong(0, offset).putLong(bytes - Long.BYTES, offset)));
     }
 
-    private static boolean isIntact(BatchRun run) {
+    private static boolean isIntact(CachedBatchRange run) {
         return run.bytes().getLong(0) == run.baseOffset()
                 && run.bytes().getLong(run.bytes().limit() - Long.BYTES) == run.baseOffset();
     }

@@ -13,10 +13,10 @@ final class CompactionPolicyTest {
     private static final CompactionConfig RULES = new CompactionConfig(0.5, 0, Long.MAX_VALUE, 0);
 
     /** Segments of ten offsets and a hundred bytes, the first begun a second before the next. */
-    private static final List<SegmentShape> SEGMENTS = List.of(
-            new SegmentShape(0, 10, 100, 91_000, 90_000),
-            new SegmentShape(10, 20, 100, 92_000, 91_000),
-            new SegmentShape(20, 30, 100, 93_000, 92_000));
+    private static final List<CompactionSegmentInfo> SEGMENTS = List.of(
+            new CompactionSegmentInfo(0, 10, 100, 91_000, 90_000),
+            new CompactionSegmentInfo(10, 20, 100, 92_000, 91_000),
+            new CompactionSegmentInfo(20, 30, 100, 93_000, 92_000));
 
     private static Plan plan(long stableEnd, long cleanedTo, CompactionConfig rules) {
         return CompactionPolicy.plan(SEGMENTS, stableEnd, cleanedTo, rules, NOW);
@@ -53,7 +53,7 @@ final class CompactionPolicyTest {
         assertThat(plan(30, 20, new CompactionConfig(0.5, 10_000, Long.MAX_VALUE, 0))
                         .cleanBytes())
                 .isEqualTo(200);
-        List<SegmentShape> future = List.of(new SegmentShape(0, 10, 100, NOW * 2, NOW * 2));
+        List<CompactionSegmentInfo> future = List.of(new CompactionSegmentInfo(0, 10, 100, NOW * 2, NOW * 2));
         assertThat(CompactionPolicy.plan(future, 10, 0, RULES, NOW).isDue()).isTrue();
     }
 
@@ -65,18 +65,21 @@ final class CompactionPolicyTest {
 
     @Test
     void neighboursThatFitBecomeOne() {
-        assertThat(SegmentGroups.of(SEGMENTS, 200)).containsExactly(SEGMENTS.subList(0, 2), SEGMENTS.subList(2, 3));
-        assertThat(SegmentGroups.of(SEGMENTS, 99)).hasSize(3);
-        SegmentShape far = new SegmentShape(30, 1L + Integer.MAX_VALUE, 1, 0, 0);
-        SegmentShape tooFar = new SegmentShape(30, 2L + Integer.MAX_VALUE, 1, 0, 0);
-        assertThat(SegmentGroups.of(List.of(SEGMENTS.getFirst(), far), 200)).hasSize(1);
-        assertThat(SegmentGroups.of(List.of(SEGMENTS.getFirst(), tooFar), 200)).hasSize(2);
-        assertThat(SegmentGroups.of(List.of(), 200)).isEmpty();
+        assertThat(CompactionSegmentGrouper.of(SEGMENTS, 200))
+                .containsExactly(SEGMENTS.subList(0, 2), SEGMENTS.subList(2, 3));
+        assertThat(CompactionSegmentGrouper.of(SEGMENTS, 99)).hasSize(3);
+        CompactionSegmentInfo far = new CompactionSegmentInfo(30, 1L + Integer.MAX_VALUE, 1, 0, 0);
+        CompactionSegmentInfo tooFar = new CompactionSegmentInfo(30, 2L + Integer.MAX_VALUE, 1, 0, 0);
+        assertThat(CompactionSegmentGrouper.of(List.of(SEGMENTS.getFirst(), far), 200))
+                .hasSize(1);
+        assertThat(CompactionSegmentGrouper.of(List.of(SEGMENTS.getFirst(), tooFar), 200))
+                .hasSize(2);
+        assertThat(CompactionSegmentGrouper.of(List.of(), 200)).isEmpty();
     }
 
     @Test
     void theThrottleHoldsTheRate() {
-        Throttle throttle = new Throttle(1_000);
+        CompactionThrottle throttle = new CompactionThrottle(1_000);
         long nowNs = 5_000_000_000L;
         long startNs = nowNs;
         for (int i = 0; i < 100; i++) {
@@ -85,7 +88,8 @@ final class CompactionPolicyTest {
         // 10,000 bytes take ten seconds, less what may come at once.
         assertThat(nowNs - startNs).isEqualTo(9_900_000_000L);
         assertThat(throttle.moved(100, nowNs + 60_000_000_000L)).isZero();
-        assertThat(new Throttle(Double.MAX_VALUE).moved(Long.MAX_VALUE, 0)).isZero();
+        assertThat(new CompactionThrottle(Double.MAX_VALUE).moved(Long.MAX_VALUE, 0))
+                .isZero();
     }
 
     @Test

@@ -65,12 +65,12 @@ final class DiskFaultTest {
 
     @Test
     void failuresThatAreOnlyAPathAreToldInWords() {
-        assertThat(DiskFault.inWords(new AccessDeniedException("/data/x"))).isEqualTo("permission denied: /data/x");
-        assertThat(DiskFault.inWords(new NoSuchFileException("/data/x")))
+        assertThat(DiskFault.describe(new AccessDeniedException("/data/x"))).isEqualTo("permission denied: /data/x");
+        assertThat(DiskFault.describe(new NoSuchFileException("/data/x")))
                 .isEqualTo("no such file or directory: /data/x");
-        assertThat(DiskFault.inWords(new FileSystemException("/data/x", null, "File name too long")))
+        assertThat(DiskFault.describe(new FileSystemException("/data/x", null, "File name too long")))
                 .isEqualTo("file name too long: /data/x");
-        assertThat(DiskFault.inWords(new IOException("Input/output error"))).isEqualTo("Input/output error");
-        assertThat(DiskFault.inWords(new IOException())).isEqualTo("java.io.IOException");
+        assertThat(DiskFault.describe(new IOException("Input/output error"))).isEqualTo("Input/output error");
+        assertThat(DiskFault.describe(new IOException())).isEqualTo("java.io.IOException");
     }
 }

@@ -87,7 +87,7 @@ public final class FaultyFileStore implements FileStore {
         }
 
         boolean isIn(String directory) {
-            return WholeFile.parent(came != null ? came : gone).equals(directory);
+            return AtomicFileIo.parent(came != null ? came : gone).equals(directory);
         }
     }
 
@@ -256,7 +256,7 @@ public final class FaultyFileStore implements FileStore {
     }
 
     private static boolean hasParents(Map<String, Contents> among, String path) {
-        String parent = WholeFile.parent(path);
+        String parent = AtomicFileIo.parent(path);
         return parent.isEmpty() || (among.get(parent) == DIRECTORY && hasParents(among, parent));
     }
 
@@ -385,7 +385,7 @@ public final class FaultyFileStore implements FileStore {
         if (path.length() - path.lastIndexOf('/') - 1 > NAME_BYTES_MAX) {
             throw new FileSystemException(path, null, "File name too long");
         }
-        String parent = WholeFile.parent(path);
+        String parent = AtomicFileIo.parent(path);
         if (!parent.isEmpty() && names.get(parent) != DIRECTORY) {
             throw new FileNotFoundException(parent);
         }
@@ -417,7 +417,7 @@ public final class FaultyFileStore implements FileStore {
     }
 
     @Override
-    public synchronized long drawNumber() {
+    public synchronized long randomLong() {
         return numbers.nextLong();
     }
 

@@ -27,7 +27,7 @@ final class FaultyFileStoreTest extends FileStoreContract {
         file.truncate(2);
         store.open("b", OpenMode.REPLACE).force();
         store.crash(Loss.ALL, 0);
-        assertThat(WholeFile.read(store, "a")).containsExactly(1, 2, 3);
+        assertThat(AtomicFileIo.read(store, "a")).containsExactly(1, 2, 3);
         assertThat(store.exists("b")).isFalse();
         assertThat(store.openFiles()).isEmpty();
     }
@@ -35,13 +35,13 @@ final class FaultyFileStoreTest extends FileStoreContract {
     @Test
     void aCrashUndoesNamesThatWereNotSynced() throws IOException {
         FaultyFileStore store = new FaultyFileStore();
-        WholeFile.replace(store, "a", new byte[] {1});
-        WholeFile.replace(store, "b", new byte[] {2});
+        AtomicFileIo.replace(store, "a", new byte[] {1});
+        AtomicFileIo.replace(store, "b", new byte[] {2});
         store.rename("a", "b");
         store.createDirectory("d");
         store.crash(Loss.ALL, 0);
-        assertThat(WholeFile.read(store, "a")).containsExactly(1);
-        assertThat(WholeFile.read(store, "b")).containsExactly(2);
+        assertThat(AtomicFileIo.read(store, "a")).containsExactly(1);
+        assertThat(AtomicFileIo.read(store, "b")).containsExactly(2);
         assertThat(store.exists("d")).isFalse();
     }
 
@@ -50,7 +50,7 @@ final class FaultyFileStoreTest extends FileStoreContract {
         boolean wasTorn = false;
         for (int seed = 0; seed < 50; seed++) {
             FaultyFileStore store = new FaultyFileStore();
-            WholeFile.replace(store, "a", new byte[] {7});
+            AtomicFileIo.replace(store, "a", new byte[] {7});
             LogFile file = store.open("a", OpenMode.WRITE);
             file.write(1, ByteBuffer.wrap(new byte[100]));
             store.crash(Loss.SOME, seed);
@@ -92,7 +92,7 @@ final class FaultyFileStoreTest extends FileStoreContract {
     void whatWasBelowARenamedDirectoryDoesNotComeBackBelowANewOne() throws IOException {
         FaultyFileStore store = new FaultyFileStore();
         store.createDirectory("a");
-        WholeFile.replace(store, "a/file", new byte[] {1});
+        AtomicFileIo.replace(store, "a/file", new byte[] {1});
         store.syncDirectory("");
         store.rename("a", "b");
         store.syncDirectory("");

@@ -118,18 +118,18 @@ abstract class FileStoreContract {
     void renamesReplaceAndOpenFilesStayReadable() throws IOException {
         FileStore store = store();
         store.createDirectory("d");
-        WholeFile.replace(store, "d/a", new byte[] {1});
-        WholeFile.replace(store, "d/b", new byte[] {2});
+        AtomicFileIo.replace(store, "d/a", new byte[] {1});
+        AtomicFileIo.replace(store, "d/b", new byte[] {2});
         try (LogFile replaced = store.open("d/b", OpenMode.READ)) {
             store.rename("d/a", "d/b");
-            assertThat(WholeFile.read(store, "d/b")).containsExactly(1);
+            assertThat(AtomicFileIo.read(store, "d/b")).containsExactly(1);
             assertThat(store.exists("d/a")).isFalse();
             ByteBuffer old = ByteBuffer.allocate(1);
             replaced.read(old, 0);
             assertThat(old.get(0)).isEqualTo((byte) 2);
         }
         store.rename("d", "e");
-        assertThat(WholeFile.read(store, "e/b")).containsExactly(1);
+        assertThat(AtomicFileIo.read(store, "e/b")).containsExactly(1);
         assertThatThrownBy(() -> store.rename("d", "f")).isInstanceOf(IOException.class);
     }
 
@@ -165,7 +165,7 @@ abstract class FileStoreContract {
     void deletesFilesAndEmptyDirectories() throws IOException {
         FileStore store = store();
         store.createDirectory("d");
-        WholeFile.replace(store, "d/a", new byte[] {1});
+        AtomicFileIo.replace(store, "d/a", new byte[] {1});
         assertThat(store.delete("d/a")).isTrue();
         assertThat(store.delete("d/a")).isFalse();
         assertThat(store.delete("d")).isTrue();

@@ -20,8 +20,8 @@ public abstract class ForwardingStore implements FileStore {
     }
 
     @Override
-    public long drawNumber() {
-        return files.drawNumber();
+    public long randomLong() {
+        return files.randomLong();
     }
 
     @Override

@@ -39,8 +39,9 @@ public enum JournalMistake {
 
             @Override
             public boolean delete(String path) throws IOException {
-                boolean isKept =
-                        JournalMistake.this == MARK_KEPT && path.endsWith(".journaled") && !isCalledBy("DeletedTrees");
+                boolean isKept = JournalMistake.this == MARK_KEPT
+                        && path.endsWith(".journaled")
+                        && !isCalledBy("DeferredDirectoryDeleter");
                 return isKept || super.delete(path);
             }
         };
@@ -49,8 +50,8 @@ public enum JournalMistake {
     private boolean skipsForce(String path) {
         return switch (this) {
             case BLOCK_NOT_FORCED -> path.endsWith(".journal");
-            case REUSED_TOO_EARLY -> isCalledBy("JournalRelease");
-            case LEFT_TOO_EARLY -> isCalledBy("JournalLink") && path.endsWith(".log");
+            case REUSED_TOO_EARLY -> isCalledBy("JournalSpaceReclaimTask");
+            case LEFT_TOO_EARLY -> isCalledBy("PartitionJournalLink") && path.endsWith(".log");
             case NOT_REPLAYED, MARK_KEPT -> false;
         };
     }

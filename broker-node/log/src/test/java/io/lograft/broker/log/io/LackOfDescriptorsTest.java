@@ -22,17 +22,17 @@ final class LackOfDescriptorsTest {
     @Test
     void idleFilesAreClosedUntilAnotherOneOpens(@TempDir Path directory) throws IOException {
         NioFileStore store = NioFileStore.createAt(directory.toString());
-        OpenFiles files = store.openFiles();
+        OpenFileCache files = store.openFiles();
         try (LogFile a = store.open("a", FileStore.OpenMode.REPLACE);
                 LogFile b = store.open("b", FileStore.OpenMode.REPLACE)) {
-            int open = files.makingRoom(() -> {
+            int open = files.openWithEviction(() -> {
                 if (files.count() > 1) {
                     throw lack;
                 }
                 return files.count();
             });
             assertThat(open).isEqualTo(1);
-            assertThatThrownBy(() -> files.makingRoom(() -> {
+            assertThatThrownBy(() -> files.openWithEviction(() -> {
                         throw lack;
                     }))
                     .isSameAs(lack);

@@ -19,8 +19,8 @@ final class NioFileStoreTest extends FileStoreContract {
     @Test
     void aFullDiskHasItsOwnException() {
         NioFileStore store = store();
-        assertThat(store.named(new IOException("No space left on device"))).isInstanceOf(DiskFullException.class);
-        assertThat(store.named(new IOException("Disk quota exceeded"))).isInstanceOf(DiskFullException.class);
-        assertThat(store.named(new IOException("Input/output error"))).isNotInstanceOf(DiskFullException.class);
+        assertThat(store.classify(new IOException("No space left on device"))).isInstanceOf(DiskFullException.class);
+        assertThat(store.classify(new IOException("Disk quota exceeded"))).isInstanceOf(DiskFullException.class);
+        assertThat(store.classify(new IOException("Input/output error"))).isNotInstanceOf(DiskFullException.class);
     }
 }

@@ -3,15 +3,15 @@ package io.lograft.broker.log.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.BatchSource;
-import io.lograft.client.core.produce.NamedStops;
+import io.lograft.client.core.produce.NamedProducerFailures;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
+import io.lograft.client.core.produce.PartitionSenderConfig;
+import io.lograft.client.core.produce.PartitionSenderEffect;
+import io.lograft.client.core.produce.PartitionSenderEvent;
+import io.lograft.client.core.produce.ProducedRecordCallback;
 import io.lograft.client.core.produce.ProducerBatch;
-import io.lograft.client.core.produce.RecordOutcome;
-import io.lograft.client.core.produce.SenderConfig;
-import io.lograft.client.core.produce.SenderEffect;
-import io.lograft.client.core.produce.SenderEvent;
+import io.lograft.client.core.produce.ProducerBatchSource;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
@@ -46,7 +46,8 @@ final class NamedProducerPropertyTest {
     private static final long TIMEOUT_MS = 1_000;
     private static final long ID = NamedProducerId.of("some name");
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
-    private static final SenderConfig CONFIG = new SenderConfig(5, 0, TIMEOUT_MS, 500, false, true, ID);
+    private static final PartitionSenderConfig CONFIG =
+            new PartitionSenderConfig(5, 0, TIMEOUT_MS, 500, false, true, ID);
 
     static LongStream seeds() {
         return TestSeeds.of(SEEDS).stream();
@@ -85,7 +86,8 @@ final class NamedProducerPropertyTest {
             static Copy of(ProducerBatch batch) {
                 return new Copy(
                         ByteBuffer.wrap(batch.bytes().clone()),
-                        new SentSequences(batch.leavesOut() ? batch.firstSequence() : 0, batch.previousSequence()));
+                        new SentSequences(
+                                batch.hasSequenceGaps() ? batch.firstSequence() : 0, batch.previousSequence()));
             }
         }
 
@@ -250,9 +252,9 @@ final class NamedProducerPropertyTest {
             this.sender = new PartitionSender(PARTITION, CONFIG, accumulator);
             this.isCareless = world.random.nextBoolean();
             this.takesGaps = world.random.nextInt(4) > 0;
-            on(new SenderEvent.LeaderIs(1, 0));
+            on(new PartitionSenderEvent.LeaderIs(1, 0));
             if (takesGaps) {
-                on(SenderEvent.TakesGaps.INSTANCE);
+                on(PartitionSenderEvent.GapsSupported.INSTANCE);
             }
         }
 
@@ -260,7 +262,7 @@ final class NamedProducerPropertyTest {
             return next >= records
                     && sent.isEmpty()
                     && sender.unacknowledged().isEmpty()
-                    && accumulator.oldestMs() == BatchSource.NONE;
+                    && accumulator.oldestMs() == ProducerBatchSource.NONE;
         }
 
         boolean isDone() {
@@ -302,7 +304,7 @@ final class NamedProducerPropertyTest {
                 }
                 next++;
             }
-            on(SenderEvent.Wake.INSTANCE);
+            on(PartitionSenderEvent.Wake.INSTANCE);
         }
 
         /** The oldest batch on its way comes to the leader, and perhaps once more, much later. */
@@ -318,39 +320,39 @@ final class NamedProducerPropertyTest {
 
         private void pass(long ms) {
             nowMs += ms;
-            on(SenderEvent.Wake.INSTANCE);
+            on(PartitionSenderEvent.Wake.INSTANCE);
         }
 
         void broken() {
             sent.forEach(batch -> world.lateCopies.add(World.Copy.of(batch)));
             sent.clear();
-            on(new SenderEvent.StreamBroken(1, new Failure(ErrorCode.UNAVAILABLE, "the stream broke")));
+            on(new PartitionSenderEvent.StreamBroken(1, new Failure(ErrorCode.UNAVAILABLE, "the stream broke")));
         }
 
         void acknowledged(ProducerBatch batch, BatchAck ack) {
-            on(new SenderEvent.Acknowledged(batch, ack));
+            on(new PartitionSenderEvent.Acknowledged(batch, ack));
         }
 
         void refused(ProducerBatch batch, Failure failure) {
-            on(new SenderEvent.Refused(batch, batch.correlationId(), failure));
+            on(new PartitionSenderEvent.Refused(batch, batch.correlationId(), failure));
         }
 
-        private void on(SenderEvent event) {
-            List<SenderEffect> effects = new ArrayList<>();
+        private void on(PartitionSenderEvent event) {
+            List<PartitionSenderEffect> effects = new ArrayList<>();
             sender.on(event, nowMs, effects);
-            for (SenderEffect effect : effects) {
-                if (effect instanceof SenderEffect.Send send) {
+            for (PartitionSenderEffect effect : effects) {
+                if (effect instanceof PartitionSenderEffect.Send send) {
                     // An answer to an earlier copy may have come while a later one was on its way.
                     assertThat(sender.unacknowledged())
                             .as("batches in flight")
                             .filteredOn(sent::contains)
                             .hasSizeLessThan(takesGaps ? CONFIG.inFlightMax() : 1);
                     sent.add(send.batch());
-                } else if (effect instanceof SenderEffect.Acknowledge acknowledge) {
+                } else if (effect instanceof PartitionSenderEffect.Acknowledge acknowledge) {
                     acknowledge.batch().acknowledge(acknowledge.ack());
-                } else if (effect instanceof SenderEffect.Fail fail) {
+                } else if (effect instanceof PartitionSenderEffect.Fail fail) {
                     fail.batch().fail(fail.failure());
-                } else if (effect instanceof SenderEffect.Stop) {
+                } else if (effect instanceof PartitionSenderEffect.Stop) {
                     isStopped = true;
                 }
             }
@@ -358,7 +360,7 @@ final class NamedProducerPropertyTest {
     }
 
     /** What the client is told of the record with this index. */
-    private record Outcome(World world, int index) implements RecordOutcome {
+    private record Outcome(World world, int index) implements ProducedRecordCallback {
         @Override
         public long sequence() {
             return world.records.get(index);
@@ -376,7 +378,7 @@ final class NamedProducerPropertyTest {
 
         @Override
         public void failed(Failure failure) {
-            assertThat(NamedStops.isCausedBy(failure.code()))
+            assertThat(NamedProducerFailures.blocksLaterRecords(failure.code()))
                     .as("may be sent again: " + failure)
                     .isTrue();
         }

@@ -1,13 +1,13 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.grpc.MethodDescriptor;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.service.QueueCoordination;
-import io.lograft.broker.transport.Destination;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -38,7 +38,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link MirrorPeers} with gRPC calls to the brokers of this cluster. */
-public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues, PeerCalls peers)
+public record GrpcMirrorPeers(GroupCoordinatorService groups, QueueOperations queues, PeerCalls peers)
         implements MirrorPeers {
     private static final long REPORT_MS = 2_000;
     private static final long GROUP_MS = 10_000;
@@ -47,7 +47,7 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
     @Override
     public CompletableFuture<ReportCopiesResponse> report(BrokerId broker, String mirror) {
         return call(
-                new Destination.Found(broker),
+                new LeaderLookupResult.Found(broker),
                 MirrorServiceGrpc.getReportCopiesMethod(),
                 ReportCopiesRequest.newBuilder().setName(mirror).build(),
                 REPORT_MS);
@@ -55,7 +55,8 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
 
     @Override
     public CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request) {
-        return call(new Destination.Found(leader), MirrorServiceGrpc.getVerifyMirrorMethod(), request, VERIFY_MS);
+        return call(
+                new LeaderLookupResult.Found(leader), MirrorServiceGrpc.getVerifyMirrorMethod(), request, VERIFY_MS);
     }
 
     @Override
@@ -63,9 +64,9 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
         FetchOffsetsRequest request =
                 FetchOffsetsRequest.newBuilder().setGroupId(group).build();
         return callCoordinator(group, GroupServiceGrpc.getFetchOffsetsMethod(), request)
-                .thenApply(answer -> {
+                .thenApply(response -> {
                     Map<PartitionId, Long> offsets = new HashMap<>();
-                    answer.getOffsetsList()
+                    response.getOffsetsList()
                             .forEach(offset -> offsets.put(
                                     new PartitionId(
                                             TopicId.fromBytes(
@@ -88,8 +89,8 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
                 .setLeaderEpoch(-1)
                 .setMetadata(position.metadata())));
         return callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
-                .thenAccept(answer -> {
-                    for (CommittedOffset result : answer.getResultsList()) {
+                .thenAccept(response -> {
+                    for (CommittedOffset result : response.getResultsList()) {
                         if (result.hasFailure()) {
                             throw refusal(result.getFailure());
                         }
@@ -106,7 +107,7 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
         return callCoordinator(queue, QueueServiceGrpc.getDescribeQueueMethod(), describe)
                 .<List<String>>thenApply(found -> {
                     if (found.getMembersCount() > 0) {
-                        throw new RefusedException(ErrorCode.GROUP_NOT_EMPTY, "the queue has workers");
+                        throw new RequestFailedException(ErrorCode.GROUP_NOT_EMPTY, "the queue has workers");
                     }
                     return found.getTopicsList();
                 })
@@ -118,12 +119,13 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
 
     @Override
     public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
-        return queues.command(queue, partition, new QueueCommand.Describe()).thenApply(report -> {
-            if (report.error() != ErrorCode.NONE) {
-                throw new RefusedException(report.error(), report.message());
-            }
-            return report.status().startOffset();
-        });
+        return queues.command(queue, partition, new QueueAdminCommand.Describe())
+                .thenApply(report -> {
+                    if (report.error() != ErrorCode.NONE) {
+                        throw new RequestFailedException(report.error(), report.message());
+                    }
+                    return report.status().startOffset();
+                });
     }
 
     @Override
@@ -135,8 +137,8 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
                 .setTopicId(WireBytes.topicId(partition.topic()))
                 .setPartition(partition.partition()));
         return callCoordinator(queue, QueueServiceGrpc.getResetQueueMethod(), reset.build())
-                .thenAccept(answer -> {
-                    for (QueuePartitionReport report : answer.getReportsList()) {
+                .thenAccept(response -> {
+                    for (QueuePartitionReport report : response.getReportsList()) {
                         if (report.hasFailure()) {
                             throw refusal(report.getFailure());
                         }
@@ -144,20 +146,20 @@ public record GrpcMirrorPeers(GroupCoordination groups, QueueCoordination queues
                 });
     }
 
-    private static RefusedException refusal(Failure failure) {
-        return new RefusedException(ErrorCodes.read(failure));
+    private static RequestFailedException refusal(Failure failure) {
+        return new RequestFailedException(ErrorCodes.read(failure));
     }
 
     private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
         return groups.find(group).thenCompose(coordinator -> call(coordinator, method, request, GROUP_MS));
     }
 
-    /** Fails with a {@link RefusedException}. */
+    /** Fails with a {@link RequestFailedException}. */
     private <Q, R> CompletableFuture<R> call(
-            Destination destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
-        return peers.askAsBroker(destination, method, request, timeoutMs).exceptionally(failure -> {
+            LeaderLookupResult destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        return peers.callAsBroker(destination, method, request, timeoutMs).exceptionally(failure -> {
             RemoteError error = GrpcErrors.of(failure);
-            throw new RefusedException(error.failure());
+            throw new RequestFailedException(error.failure());
         });
     }
 }

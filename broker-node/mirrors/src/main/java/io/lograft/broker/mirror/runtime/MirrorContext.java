@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.metadata.command.Mirror;
@@ -18,7 +18,7 @@ public record MirrorContext(
         MirrorMetadataClient metadata,
         MirrorTargetLogs logs,
         MirrorPeers peers,
-        LocalAccess access,
+        MirrorTargetAccessControl access,
         Settings settings,
         Clock clock,
         LongSupplier random) {
@@ -45,7 +45,7 @@ public record MirrorContext(
         return new MirrorLoop(kind + " " + mirror.name(), () -> sources.connect(mirror.source()), work);
     }
 
-    /** Waits on the thread of a request, and throws the future's {@link RefusedException}. */
+    /** Waits on the thread of a request, and throws the future's {@link RequestFailedException}. */
     static <T> T await(CompletableFuture<T> future) {
         try {
             return future.join();

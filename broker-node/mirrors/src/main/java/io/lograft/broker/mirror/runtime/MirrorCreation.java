@@ -2,21 +2,21 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.mirror.AccessMerge;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.MirrorAclChangePlanner;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.NameFilter;
+import io.lograft.broker.mirror.MirrorNameFilter;
+import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.mirror.SourceView;
-import io.lograft.broker.mirror.TopicPlan;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.control.MirrorRules;
+import io.lograft.metadata.control.MirrorCommandHandler;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -42,14 +42,14 @@ final class MirrorCreation {
 
     private final MirrorContext context;
     private final CreateMirrorRequest request;
-    private final Function<MetadataCommand.AlterAccess, CommandReply> alterAccess;
+    private final Function<MetadataCommand.AlterAccess, MetadataCommandReply> alterAccess;
     private final CreateMirrorResponse.Builder response = CreateMirrorResponse.newBuilder();
 
     /** {@code alterAccess} changes ACLs and users in the caller's name. */
     MirrorCreation(
             MirrorContext context,
             CreateMirrorRequest request,
-            Function<MetadataCommand.AlterAccess, CommandReply> alterAccess) {
+            Function<MetadataCommand.AlterAccess, MetadataCommandReply> alterAccess) {
         this.context = context;
         this.request = request;
         this.alterAccess = alterAccess;
@@ -62,18 +62,18 @@ final class MirrorCreation {
                 .named(request.getName())
                 .map(known -> known.source().clusterId())
                 .orElse(""));
-        NameFilter filter = new NameFilter(unchecked.selection());
+        MirrorNameFilter filter = new MirrorNameFilter(unchecked.selection());
         check(unchecked);
         context.sources().schemas(unchecked.source()).ifPresent(schemas -> MirrorContext.await(schemas.check()));
         try (SourceCluster source = context.sources().connect(unchecked.source())) {
-            SourceView view = source.await(source.view());
+            SourceClusterMetadata view = source.await(source.view());
             Mirror mirror = mirror(view.clusterId());
             check(mirror);
-            TopicSync topics = source.await(TopicSync.read(context, mirror, source, view));
-            checkCircle(topics);
+            MirrorTopicSync topics = source.await(MirrorTopicSync.read(context, mirror, source, view));
+            checkNoCycle(topics);
             response.addAllNotes(filter.notesOnTopics(view.topics().keySet()));
             listGroups(mirror, source, view, topics.plans().keySet());
-            AccessSync access = source.await(AccessSync.read(context, mirror, source, scope()));
+            MirrorAclSync access = source.await(MirrorAclSync.read(context, mirror, source, scope()));
             describe(access);
             Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, access);
             topics.plans()
@@ -90,19 +90,19 @@ final class MirrorCreation {
                 .map(ADDRESS::matcher)
                 .allMatch(address -> address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX);
         if (!areValid || addresses.size() > ADDRESSES_MAX) {
-            throw new RefusedException(
+            throw new RequestFailedException(
                     ErrorCode.INVALID_REQUEST,
                     "the source must be HOST:PORT, or up to " + ADDRESSES_MAX + " of them with commas between");
         }
         if (options.getSchemaRegistryUrl().contains("@")
                 || options.getSchemaRegistryUrl().length() > URL_CHARS_MAX) {
-            throw new RefusedException(
+            throw new RequestFailedException(
                     ErrorCode.INVALID_REQUEST,
                     "the schema registry's URL has " + URL_CHARS_MAX
                             + " characters at most, and its login belongs in client.properties");
         }
         if (options.getThrottleBytesPerSecond() < 0) {
-            throw new RefusedException(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
+            throw new RequestFailedException(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
         }
     }
 
@@ -116,7 +116,7 @@ final class MirrorCreation {
         return new Mirror(
                 request.getName(),
                 new Mirror.Source(address(options), options.getConfigFile(), clusterId, options.getSchemaRegistryUrl()),
-                NameFilter.withListsSplit(new Mirror.Selection(
+                MirrorNameFilter.withListsSplit(new Mirror.Selection(
                         options.getTopicsList(), options.getExcludedTopicsList(), options.getGroupsList())),
                 options.getThrottleBytesPerSecond(),
                 options.getKeep(),
@@ -124,34 +124,35 @@ final class MirrorCreation {
     }
 
     private void check(Mirror mirror) {
-        MirrorRules.check(context.image(), mirror).ifPresent(refusal -> {
+        MirrorCommandHandler.check(context.image(), mirror).ifPresent(refusal -> {
             throw MirrorFailures.of(refusal);
         });
     }
 
-    private static void checkCircle(TopicSync topics) {
+    private static void checkNoCycle(MirrorTopicSync topics) {
         List<String> copies = topics.plans().keySet().stream()
-                .filter(name -> topics.plans().get(name) instanceof TopicPlan.Circle)
+                .filter(name -> topics.plans().get(name) instanceof MirrorTopicPlan.Cycle)
                 .toList();
         if (!copies.isEmpty()) {
-            throw new RefusedException(
+            throw new RequestFailedException(
                     ErrorCode.INVALID_REQUEST,
                     "mirrors must not form a circle, and the source copies these topics from this cluster: "
                             + Amount.some(copies) + ". Promote them there, or leave them out with --exclude");
         }
     }
 
-    private void listGroups(Mirror mirror, SourceCluster source, SourceView view, Set<String> topics) {
+    private void listGroups(Mirror mirror, SourceCluster source, SourceClusterMetadata view, Set<String> topics) {
         try {
-            SortedMap<String, SourceCluster.GroupState> groups = source.await(OffsetSync.groups(mirror, source, view));
-            response.addAllNotes(OffsetSync.notesOn(context, groups));
-            response.addAllNotes(new NameFilter(mirror.selection()).notesOnGroups(groups.keySet()));
+            SortedMap<String, SourceCluster.GroupState> groups =
+                    source.await(MirrorOffsetSync.groups(mirror, source, view));
+            response.addAllNotes(MirrorOffsetSync.notesOn(context, groups));
+            response.addAllNotes(new MirrorNameFilter(mirror.selection()).notesOnGroups(groups.keySet()));
             groups.forEach((name, group) -> {
                 if (group.offsets().keySet().stream().anyMatch(partition -> topics.contains(partition.topic()))) {
                     response.addGroups(name);
                 }
             });
-        } catch (RefusedException unknown) {
+        } catch (RequestFailedException unknown) {
             response.addNotes("the groups cannot be listed now: " + unknown.getMessage());
         }
     }
@@ -161,18 +162,18 @@ final class MirrorCreation {
             return request.getAcls() ? FollowedAccess.Scope.ACLS : FollowedAccess.Scope.NONE;
         }
         if (!context.image().supports(Feature.STANDBY_MIRRORS)) {
-            throw new RefusedException(
+            throw new RequestFailedException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "copying users needs metadata version " + Feature.STANDBY_MIRRORS.version());
         }
         return FollowedAccess.Scope.USERS;
     }
 
-    private void describe(AccessSync access) {
+    private void describe(MirrorAclSync access) {
         response.addAllNotes(access.notes()).setUsers(request.getUsers()).setAclCount((int)
                 access.entries().stream().filter(AccessRule.class::isInstance).count());
-        List<AccessEntry> own =
-                AccessMerge.onlyHere(access.entries(), context.image().access().values());
+        List<AccessEntry> own = MirrorAclChangePlanner.onlyHere(
+                access.entries(), context.image().access().values());
         if (access.scope() != FollowedAccess.Scope.NONE && request.getReverse() && !own.isEmpty()) {
             response.addNotes(
                     "these entries do not come from the source, and stay. Remove those that were revoked there: "
@@ -185,10 +186,12 @@ final class MirrorCreation {
     }
 
     /** The ACLs come first, so that no topic is here without the ACLs that deny reading it. */
-    private Map<String, String> create(Mirror mirror, TopicSync topics, AccessSync access) {
+    private Map<String, String> create(Mirror mirror, MirrorTopicSync topics, MirrorAclSync access) {
         List<MirrorChange> takeOvers = new ArrayList<>();
         topics.plans().forEach((name, plan) -> {
-            if (request.getReverse() && plan instanceof TopicPlan.Reverse reverse && !reverse.mayMissTombstones()) {
+            if (request.getReverse()
+                    && plan instanceof MirrorTopicPlan.Reverse reverse
+                    && !reverse.mayMissTombstones()) {
                 checkReadOnly(name);
                 TopicLink link = TopicLink.of(reverse.topic(), mirror.name(), reverse.origin());
                 takeOvers.add(new MirrorChange.LinkExisting(
@@ -225,20 +228,20 @@ final class MirrorCreation {
                 .topic(topic)
                 .flatMap(found -> TopicSettingTable.READ_ONLY.ofTopic(found.configs()))
                 .orElse(false)) {
-            throw new RefusedException(
+            throw new RequestFailedException(
                     ErrorCode.UNSAFE_CHANGE, "topic " + topic + " needs read.only=true before a mirror takes it over");
         }
     }
 
     /** {@code refusal} is null if there was none. */
-    private PlannedTopic.Builder planned(String name, TopicPlan plan, String refusal) {
+    private PlannedTopic.Builder planned(String name, MirrorTopicPlan plan, String refusal) {
         PlannedTopic.Builder topic = PlannedTopic.newBuilder()
                 .setName(name)
-                .setNote(Objects.requireNonNullElse(refusal, TopicSync.note(plan)));
+                .setNote(Objects.requireNonNullElse(refusal, MirrorTopicSync.note(plan)));
         return switch (plan) {
-            case TopicPlan.Create create when refusal == null -> topic.setAction("create");
-            case TopicPlan.Follow follow -> topic.setAction("mirrored");
-            case TopicPlan.Reverse reverse
+            case MirrorTopicPlan.Create create when refusal == null -> topic.setAction("create");
+            case MirrorTopicPlan.Follow follow -> topic.setAction("mirrored");
+            case MirrorTopicPlan.Reverse reverse
             when request.getReverse() ->
                 topic.setAction(reverse.mayMissTombstones() ? "recopy" : "reverse")
                         .addAllKeptOffsets(reverse.keptOffsets())

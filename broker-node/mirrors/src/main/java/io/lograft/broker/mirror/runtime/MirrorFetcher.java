@@ -1,14 +1,14 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.log.compact.Throttle;
-import io.lograft.broker.mirror.CopyEvent;
-import io.lograft.broker.mirror.FetchWindows;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.log.compact.CompactionThrottle;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.PartitionCopy;
-import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.MirrorFetchResult;
+import io.lograft.broker.mirror.MirrorFetchSizer;
+import io.lograft.broker.mirror.MirrorPartitionCore;
+import io.lograft.broker.mirror.MirrorPartitionEvent;
 import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -57,16 +57,16 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private final Mirror mirror;
 
     private final MirrorLoop loop;
-    private final FetchWindows windows = new FetchWindows();
+    private final MirrorFetchSizer windows = new MirrorFetchSizer();
 
     /** In bytes per second; 0 for no limit. */
     private long rate;
 
-    private Throttle throttle = new Throttle(Double.MAX_VALUE);
-    private Map<LedCopy.Key, LedCopy> copies = new LinkedHashMap<>();
+    private CompactionThrottle throttle = new CompactionThrottle(Double.MAX_VALUE);
+    private Map<MirrorPartitionRuntime.Key, MirrorPartitionRuntime> copies = new LinkedHashMap<>();
 
     /** The copies that the metadata want to run, and the image that says so. */
-    private List<LedCopy> wanted = List.of();
+    private List<MirrorPartitionRuntime> wanted = List.of();
 
     private ClusterImage image = ClusterImage.empty();
 
@@ -77,7 +77,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private long heldUntilMs;
     private long reportAtMs;
     private long storeTimesAtMs;
-    private String trouble = "";
+    private String lastError = "";
     private volatile ReportCopiesResponse report = ReportCopiesResponse.getDefaultInstance();
 
     MirrorFetcher(MirrorContext context, Mirror mirror) {
@@ -110,14 +110,14 @@ final class MirrorFetcher implements MirrorLoop.Work {
             fetch();
             storeTimes();
         }
-        copies.values().forEach(LedCopy::repeatReportsIfDue);
+        copies.values().forEach(MirrorPartitionRuntime::repeatReportsIfDue);
         publish();
         return heldUntilMs > nowMs() ? Math.min(TURN_MS, heldUntilMs - nowMs()) : TURN_MS;
     }
 
     @Override
     public void end() {
-        copies.values().forEach(LedCopy::retire);
+        copies.values().forEach(MirrorPartitionRuntime::retire);
     }
 
     private void followImage() {
@@ -127,7 +127,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
             reconcile();
         }
         // A copy that has reported its failure is stopped, and a resume may have come since.
-        wanted.forEach(copy -> copy.on(new CopyEvent.Wanted(true)));
+        wanted.forEach(copy -> copy.on(new MirrorPartitionEvent.Wanted(true)));
     }
 
     private void reconcile() {
@@ -136,15 +136,17 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 .filter(now ->
                         now.state() == Mirror.State.RUNNING && now.identity().equals(mirror));
         running.ifPresent(now -> throttleTo(now.throttleBytesPerSecond()));
-        Map<LedCopy.Key, LedCopy> former = copies;
+        Map<MirrorPartitionRuntime.Key, MirrorPartitionRuntime> former = copies;
         copies = new LinkedHashMap<>();
         wanted = new ArrayList<>();
         for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
-            for (LedCopy.Key key :
-                    link.isReadOnly() ? led(image.topic(link.topic()).orElseThrow()) : List.<LedCopy.Key>of()) {
-                LedCopy copy = Objects.requireNonNullElseGet(
+            for (MirrorPartitionRuntime.Key key : link.isReadOnly()
+                    ? led(image.topic(link.topic()).orElseThrow())
+                    : List.<MirrorPartitionRuntime.Key>of()) {
+                MirrorPartitionRuntime copy = Objects.requireNonNullElseGet(
                         former.remove(key),
-                        () -> new LedCopy(context, key, loop, context.sources().schemas(mirror.source())));
+                        () -> new MirrorPartitionRuntime(
+                                context, key, loop, context.sources().schemas(mirror.source())));
                 copies.put(key, copy);
                 boolean hasFailed =
                         link.findings().failures().containsKey(key.id().partition());
@@ -152,27 +154,27 @@ final class MirrorFetcher implements MirrorLoop.Work {
                     wanted.add(copy);
                     isViewStale |= !copy.core().isActive();
                 } else {
-                    copy.on(new CopyEvent.Wanted(false));
+                    copy.on(new MirrorPartitionEvent.Wanted(false));
                     copy.unroute("");
                 }
             }
         }
-        former.values().forEach(LedCopy::retire);
+        former.values().forEach(MirrorPartitionRuntime::retire);
     }
 
     private void throttleTo(long bytesPerSecond) {
         if (bytesPerSecond != rate) {
             rate = bytesPerSecond;
-            throttle = new Throttle(rate > 0 ? rate : Double.MAX_VALUE);
+            throttle = new CompactionThrottle(rate > 0 ? rate : Double.MAX_VALUE);
             heldUntilMs = nowMs();
         }
     }
 
-    private List<LedCopy.Key> led(TopicImage topic) {
+    private List<MirrorPartitionRuntime.Key> led(TopicImage topic) {
         return topic.partitions().stream()
                 .filter(partition ->
                         partition.leader() == context.metadata().self().value())
-                .map(partition -> new LedCopy.Key(
+                .map(partition -> new MirrorPartitionRuntime.Key(
                         new PartitionId(topic.id(), partition.partition()),
                         new TopicPartition(topic.name(), partition.partition()),
                         partition.leaderEpoch()))
@@ -184,7 +186,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
             return;
         }
         // The file is read again, in case it has a new password or certificate.
-        if (loop.isConnected() && !trouble.isEmpty() && nowMs() - connectedAtMs > RECONNECT_MS) {
+        if (loop.isConnected() && !lastError.isEmpty() && nowMs() - connectedAtMs > RECONNECT_MS) {
             disconnect();
         }
         try {
@@ -192,42 +194,42 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 var unused = loop.source();
                 connectedAtMs = nowMs();
             }
-        } catch (RefusedException unusable) {
+        } catch (RequestFailedException unusable) {
             lostSource("broker " + context.metadata().self() + ": " + unusable.getMessage());
             viewAtMs = nowMs() + FILE_RETRY_MS;
             return;
         }
         isViewStale = false;
         isViewAwaited = true;
-        List<LedCopy> asked = wanted;
+        List<MirrorPartitionRuntime> requested = wanted;
         Set<String> topics =
-                asked.stream().map(copy -> copy.key().name().topic()).collect(Collectors.toSet());
+                requested.stream().map(copy -> copy.key().name().topic()).collect(Collectors.toSet());
         var unused = loop.source()
                 .view(topics)
                 .whenComplete((view, failure) -> loop.later(() -> {
                     isViewAwaited = false;
                     viewAtMs = nowMs() + VIEW_RETRY_MS;
                     if (failure == null) {
-                        route(asked, view);
+                        route(requested, view);
                     } else {
                         lostSource(MirrorFailures.of(failure).getMessage());
                     }
                 }));
     }
 
-    private void route(List<LedCopy> asked, SourceView view) {
-        if (!trouble.isEmpty()) {
+    private void route(List<MirrorPartitionRuntime> requested, SourceClusterMetadata view) {
+        if (!lastError.isEmpty()) {
             LOG.info("mirror {} reaches its source again", mirror.name());
-            trouble = "";
+            lastError = "";
         }
-        for (LedCopy copy : asked) {
+        for (MirrorPartitionRuntime copy : requested) {
             TopicPartition name = copy.key().name();
             Optional<String> replacement = image.mirrors()
                     .link(copy.key().id().topic())
                     .flatMap(link -> view.replacement(mirror, link, name.topic()));
-            Optional<SourceView.Leader> leader = view.leader(name);
+            Optional<SourceClusterMetadata.Leader> leader = view.leader(name);
             if (replacement.isPresent()) {
-                copy.on(new CopyEvent.Replaced(replacement.get()));
+                copy.on(new MirrorPartitionEvent.Replaced(replacement.get()));
             } else if (leader.isPresent()) {
                 copy.routeTo(leader.get());
             } else {
@@ -238,10 +240,10 @@ final class MirrorFetcher implements MirrorLoop.Work {
     }
 
     private void lostSource(String reason) {
-        if (trouble.isEmpty() && !wanted.isEmpty()) {
+        if (lastError.isEmpty() && !wanted.isEmpty()) {
             LOG.warn("mirror {} waits: {}", mirror.name(), reason);
         }
-        trouble = reason;
+        lastError = reason;
         isViewStale = true;
         wanted.forEach(copy -> copy.unroute(reason));
     }
@@ -250,69 +252,76 @@ final class MirrorFetcher implements MirrorLoop.Work {
         if (!loop.isConnected() || nowMs() < heldUntilMs) {
             return;
         }
-        Map<Integer, List<LedCopy>> byBroker = wanted.stream()
+        Map<Integer, List<MirrorPartitionRuntime>> byBroker = wanted.stream()
                 .filter(copy -> copy.leader().broker() >= 0 && copy.core().isActive())
                 .collect(Collectors.groupingBy(copy -> copy.leader().broker()));
         // Each mirror has a share of its own, so that a source which hangs takes no memory from the others.
         long mirrorCount = image.mirrors().all().stream()
                 .filter(each -> each.state() == Mirror.State.RUNNING)
                 .count();
-        FetchWindows.Bounds bounds = new FetchWindows.Bounds(
+        MirrorFetchSizer.Bounds bounds = new MirrorFetchSizer.Bounds(
                 context.settings().fetchBytesMax() / mirrorCount,
-                copies.values().stream().mapToLong(LedCopy::appendingBytes).sum(),
+                copies.values().stream()
+                        .mapToLong(MirrorPartitionRuntime::appendingBytes)
+                        .sum(),
                 byBroker.size(),
                 rate);
         for (int broker : windows.idle(byBroker.keySet())) {
-            List<LedCopy> led = byBroker.get(broker);
+            List<MirrorPartitionRuntime> led = byBroker.get(broker);
             // A source fills its answer in the order of the request.
-            List<LedCopy> asking = led.stream()
+            List<MirrorPartitionRuntime> fetching = led.stream()
                     .filter(copy -> copy.core().nextRead().isPresent())
-                    .sorted(Comparator.comparingLong(LedCopy::servedAtMs))
+                    .sorted(Comparator.comparingLong(MirrorPartitionRuntime::servedAtMs))
                     .toList();
-            if (!asking.isEmpty()) {
+            if (!fetching.isEmpty()) {
                 OptionalInt bytesMax = windows.open(broker, bounds, nowMs());
                 if (bytesMax.isEmpty()) {
                     return;
                 }
-                fetch(broker, asking, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax.getAsInt());
+                fetch(broker, fetching, fetching.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax.getAsInt());
             }
         }
     }
 
-    private void fetch(int broker, List<LedCopy> asking, int waitMs, int bytesMax) {
-        List<SourceCluster.Read> reads = asking.stream().map(this::nextRead).toList();
-        asking.forEach(copy -> copy.on(new CopyEvent.ReadSent()));
+    private void fetch(int broker, List<MirrorPartitionRuntime> fetching, int waitMs, int bytesMax) {
+        List<SourceCluster.Read> reads = fetching.stream().map(this::nextRead).toList();
+        fetching.forEach(copy -> copy.on(new MirrorPartitionEvent.ReadSent()));
         var unused = loop.source()
                 .fetch(broker, reads, waitMs, bytesMax)
-                .thenAccept(answers -> loop.later(() -> {
+                .thenAccept(results -> loop.later(() -> {
                     windows.close(
                             broker,
-                            answers.values().stream()
-                                    .mapToLong(SourceAnswer::sizeBytes)
+                            results.values().stream()
+                                    .mapToLong(MirrorFetchResult::sizeBytes)
                                     .sum(),
                             nowMs());
-                    asking.forEach(copy -> answered(copy, answers.get(copy.key().name())));
+                    fetching.forEach(
+                            copy -> onFetchResult(copy, results.get(copy.key().name())));
                 }));
     }
 
-    private SourceCluster.Read nextRead(LedCopy copy) {
-        PartitionCopy.Place place = copy.core().nextRead().orElseThrow();
+    private SourceCluster.Read nextRead(MirrorPartitionRuntime copy) {
+        MirrorPartitionCore.FetchPosition position = copy.core().nextRead().orElseThrow();
         TopicLink link = image.mirrors().link(copy.key().id().topic()).orElseThrow();
         return new SourceCluster.Read(
-                copy.key().name(), link.origin().topicId(), copy.leader().epoch(), place.offset(), place.lastEpoch());
+                copy.key().name(),
+                link.origin().topicId(),
+                copy.leader().epoch(),
+                position.offset(),
+                position.lastEpoch());
     }
 
-    private void answered(LedCopy copy, SourceAnswer answer) {
-        copy.answered(answer);
-        if (answer instanceof SourceAnswer.Records records) {
+    private void onFetchResult(MirrorPartitionRuntime copy, MirrorFetchResult answer) {
+        copy.onFetchResult(answer);
+        if (answer instanceof MirrorFetchResult.Records records) {
             if (rate > 0) {
                 long pauseNs = throttle.moved(records.bytes().remaining(), TimeUnit.MILLISECONDS.toNanos(nowMs()));
                 heldUntilMs = nowMs() + TimeUnit.NANOSECONDS.toMillis(pauseNs);
             }
             return;
         }
-        isViewStale |= !(answer instanceof SourceAnswer.Throttled);
-        if (answer instanceof SourceAnswer.Unavailable(String reason)) {
+        isViewStale |= !(answer instanceof MirrorFetchResult.Throttled);
+        if (answer instanceof MirrorFetchResult.Unavailable(String reason)) {
             // Another cluster may answer at this address next, so nothing is read before a new view.
             copy.unroute(reason);
         }
@@ -324,7 +333,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
             return;
         }
         Map<TopicId, SortedMap<Integer, Long>> times = new TreeMap<>();
-        for (LedCopy copy : wanted) {
+        for (MirrorPartitionRuntime copy : wanted) {
             PartitionId id = copy.key().id();
             copy.timeToStore()
                     .ifPresent(wallMs -> times.computeIfAbsent(id.topic(), first -> new TreeMap<>())
@@ -353,8 +362,9 @@ final class MirrorFetcher implements MirrorLoop.Work {
             reportAtMs = nowMs() + 2 * TURN_MS;
             report = ReportCopiesResponse.newBuilder()
                     .setMetadataIndex(image.index())
-                    .addAllPartitions(
-                            copies.values().stream().map(LedCopy::status).toList())
+                    .addAllPartitions(copies.values().stream()
+                            .map(MirrorPartitionRuntime::status)
+                            .toList())
                     .build();
         }
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.SourceCluster;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -122,7 +122,7 @@ public final class MirrorLoop implements Executor, Runnable {
         disconnect();
     }
 
-    /** Connects if necessary. Throws {@link RefusedException} if the source's file cannot be used. */
+    /** Connects if necessary. Throws {@link RequestFailedException} if the source's file cannot be used. */
     SourceCluster source() {
         if (source == null) {
             source = connector.get();

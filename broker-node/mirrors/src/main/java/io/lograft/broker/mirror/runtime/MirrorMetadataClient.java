@@ -1,14 +1,14 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
-import io.lograft.metadata.control.MirrorRules;
+import io.lograft.metadata.control.MirrorCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
@@ -35,12 +35,12 @@ public final class MirrorMetadataClient {
         return state.image();
     }
 
-    /** Returns the mirror of this name, or throws {@link RefusedException} if there is none. */
+    /** Returns the mirror of this name, or throws {@link RequestFailedException} if there is none. */
     Mirror mirror(String name) {
-        return image().mirrors().named(name).orElseThrow(() -> MirrorFailures.of(MirrorRules.unknown(name)));
+        return image().mirrors().named(name).orElseThrow(() -> MirrorFailures.of(MirrorCommandHandler.unknown(name)));
     }
 
-    /** Submits a change. The future fails with a {@link RefusedException} if the controller refuses it. */
+    /** Submits a change. The future fails with a {@link RequestFailedException} if the controller refuses it. */
     CompletableFuture<Void> change(MirrorChange change) {
         return changeAll(List.of(change));
     }
@@ -54,18 +54,18 @@ public final class MirrorMetadataClient {
     }
 
     /** Submits a command, and completes with its reply, also if that is a refusal. */
-    CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         return controller.submit(command);
     }
 
     /** Submits the commands a few at a time, and completes with their replies in the same order. */
-    CompletableFuture<List<CommandReply>> submitAll(List<MetadataCommand> commands) {
-        List<CommandReply> replies = new ArrayList<>();
+    CompletableFuture<List<MetadataCommandReply>> submitAll(List<MetadataCommand> commands) {
+        List<MetadataCommandReply> replies = new ArrayList<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (int from = 0; from < commands.size(); from += COMMANDS_AT_ONCE) {
             List<MetadataCommand> part = commands.subList(from, Math.min(commands.size(), from + COMMANDS_AT_ONCE));
             done = done.thenCompose(before -> {
-                List<CompletableFuture<CommandReply>> pending =
+                List<CompletableFuture<MetadataCommandReply>> pending =
                         part.stream().map(controller::submit).toList();
                 return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
                         .thenRun(() -> pending.forEach(reply -> replies.add(reply.join())));

@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The brokers of a mirror's own cluster, this one included. Any thread. Every future completes in limited time, or fails
- * with a {@link RefusedException}.
+ * The brokers of a mirror's own cluster, this one included. Any thread. Every future completes in limited time, or
+ * fails with a {@link RequestFailedException}.
  */
 public interface MirrorPeers {
 

@@ -1,12 +1,12 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -39,23 +39,23 @@ import java.util.stream.Collectors;
 
 /**
  * Starts and stops the threads of this broker's mirrors as the metadata say, and serves the operators' requests. Safe
- * for use by several threads. The methods for requests block, and throw {@link RefusedException}.
+ * for use by several threads. The methods for requests block, and throw {@link RequestFailedException}.
  */
 public final class MirrorRuntime implements AutoCloseable {
     private final MirrorContext context;
     private final Consumer<MirrorLoop> starter;
-    private final ChangeOverRuns changeOvers;
+    private final MirrorChangeOverService changeOvers;
 
     /** By {@link Mirror#identity}, so that a mirror that was deleted and created again gets new threads. */
     private final Map<Mirror, MirrorFetcher> fetchers = new ConcurrentHashMap<>();
 
-    private final Map<Mirror, MirrorUpkeep> upkeeps = new ConcurrentHashMap<>();
+    private final Map<Mirror, MirrorMetadataSyncer> syncers = new ConcurrentHashMap<>();
     private boolean isClosed;
 
     private MirrorRuntime(MirrorContext context, Function<MirrorRuntime, Consumer<MirrorLoop>> starter) {
         this.context = context;
         this.starter = starter.apply(this);
-        this.changeOvers = new ChangeOverRuns(context, this.starter);
+        this.changeOvers = new MirrorChangeOverService(context, this.starter);
     }
 
     /** Each loop gets a thread of its own. */
@@ -79,25 +79,25 @@ public final class MirrorRuntime implements AutoCloseable {
         if (isClosed || (image.mirrors().all().isEmpty() && fetchers.isEmpty())) {
             return;
         }
-        boolean isKeeper = image.isTaskOwner(context.metadata().self());
+        boolean runsSync = image.isTaskOwner(context.metadata().self());
         Set<Mirror> open = image.mirrors().all().stream()
                 .filter(mirror -> mirror.state() != Mirror.State.ENDED)
                 .map(Mirror::identity)
                 .collect(Collectors.toSet());
-        Set<Mirror> keptUp = image.mirrors().all().stream()
-                .filter(mirror -> isKeeper && mirror.state() == Mirror.State.RUNNING)
+        Set<Mirror> synced = image.mirrors().all().stream()
+                .filter(mirror -> runsSync && mirror.state() == Mirror.State.RUNNING)
                 .map(Mirror::identity)
                 .collect(Collectors.toSet());
         retain(fetchers, open, MirrorFetcher::loop);
-        retain(upkeeps, keptUp, MirrorUpkeep::loop);
+        retain(syncers, synced, MirrorMetadataSyncer::loop);
         for (Mirror mirror : open) {
             if (!fetchers.containsKey(mirror)) {
                 fetchers.put(mirror, new MirrorFetcher(context, mirror));
                 starter.accept(fetchers.get(mirror).loop());
             }
-            if (keptUp.contains(mirror) && !upkeeps.containsKey(mirror)) {
-                upkeeps.put(mirror, new MirrorUpkeep(context, mirror));
-                starter.accept(upkeeps.get(mirror).loop());
+            if (synced.contains(mirror) && !syncers.containsKey(mirror)) {
+                syncers.put(mirror, new MirrorMetadataSyncer(context, mirror));
+                starter.accept(syncers.get(mirror).loop());
             }
         }
         changeOvers.undoAbandoned();
@@ -121,7 +121,7 @@ public final class MirrorRuntime implements AutoCloseable {
 
     /** {@code alterAccess} changes ACLs and users in the caller's name. */
     public CreateMirrorResponse create(
-            CreateMirrorRequest request, Function<MetadataCommand.AlterAccess, CommandReply> alterAccess) {
+            CreateMirrorRequest request, Function<MetadataCommand.AlterAccess, MetadataCommandReply> alterAccess) {
         return new MirrorCreation(context, request, alterAccess).run();
     }
 
@@ -134,14 +134,14 @@ public final class MirrorRuntime implements AutoCloseable {
     }
 
     private MirrorStatus status(Mirror mirror) {
-        MirrorSurvey survey = MirrorContext.await(MirrorSurvey.of(context, mirror.name()));
-        UpkeepStatus.Builder upkeep = UpkeepStatus.newBuilder();
+        MirrorStatusSnapshot collected = MirrorContext.await(MirrorStatusSnapshot.of(context, mirror.name()));
+        UpkeepStatus.Builder sync = UpkeepStatus.newBuilder();
         context.image()
                 .mirrors()
                 .progress(mirror.name())
                 .attempt()
                 .map(MirrorRuntime::note)
-                .ifPresent(upkeep::addNotes);
+                .ifPresent(sync::addNotes);
         return MirrorStatus.newBuilder()
                 .setName(mirror.name())
                 .setOptions(MirrorOptions.newBuilder()
@@ -160,8 +160,8 @@ public final class MirrorRuntime implements AutoCloseable {
                                 .progress(mirror.name())
                                 .access()
                                 .scope()))
-                .addAllPartitions(survey.partitions())
-                .setUpkeep(upkeep.mergeFrom(survey.upkeep()))
+                .addAllPartitions(collected.partitions())
+                .setUpkeep(sync.mergeFrom(collected.syncStatus()))
                 .build();
     }
 
@@ -191,7 +191,7 @@ public final class MirrorRuntime implements AutoCloseable {
                             case MIRROR_ACTION_ACCESS ->
                                 new MirrorChange.FollowAccess(mirror, readableScope(mirror, request.getAccess()));
                             case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                                throw new RefusedException(
+                                throw new RequestFailedException(
                                         ErrorCode.INVALID_REQUEST, "the request names no known action");
                         }));
     }
@@ -203,13 +203,14 @@ public final class MirrorRuntime implements AutoCloseable {
             case MIRROR_ACCESS_ACLS -> FollowedAccess.Scope.ACLS;
             case MIRROR_ACCESS_USERS -> FollowedAccess.Scope.USERS;
             case MIRROR_ACCESS_UNSPECIFIED, UNRECOGNIZED ->
-                throw new RefusedException(ErrorCode.INVALID_REQUEST, "the request names no known access");
+                throw new RequestFailedException(ErrorCode.INVALID_REQUEST, "the request names no known access");
         };
         if (scope == FollowedAccess.Scope.NONE) {
             return scope;
         }
         try (SourceCluster source = context.sources().connect(mirror.source())) {
-            return source.await(AccessSync.read(context, mirror, source, scope)).scope();
+            return source.await(MirrorAclSync.read(context, mirror, source, scope))
+                    .scope();
         }
     }
 
@@ -223,7 +224,7 @@ public final class MirrorRuntime implements AutoCloseable {
     }
 
     public VerifyMirrorResponse verify(VerifyMirrorRequest request) {
-        return new Verification(context, request).run();
+        return new MirrorPartitionVerifier(context, request).run();
     }
 
     /** What this broker knows of a mirror. Does not block. */
@@ -233,7 +234,7 @@ public final class MirrorRuntime implements AutoCloseable {
         ReportCopiesResponse.Builder report = key.map(fetchers::get)
                 .map(fetcher -> fetcher.report().toBuilder())
                 .orElseGet(() -> ReportCopiesResponse.newBuilder().setMetadataIndex(image.index()));
-        key.map(upkeeps::get).ifPresent(upkeep -> report.setUpkeep(upkeep.status()));
+        key.map(syncers::get).ifPresent(sync -> report.setUpkeep(sync.status()));
         return report.build();
     }
 
@@ -255,8 +256,8 @@ public final class MirrorRuntime implements AutoCloseable {
             failures.add(led.stream().filter(copy -> hasFailed(image, copy)).count(), mirror.name());
         });
         MetricFamily ages = new MetricFamily(Metric.MIRROR_SYNC_AGE);
-        upkeeps.forEach((mirror, upkeep) ->
-                upkeep.agesMs().forEach((part, ageMs) -> ages.add(ageMs / 1_000.0, mirror.name(), part)));
+        syncers.forEach((mirror, sync) ->
+                sync.agesMs().forEach((part, ageMs) -> ages.add(ageMs / 1_000.0, mirror.name(), part)));
         return seconds.text() + records.text() + failures.text() + ages.text();
     }
 
@@ -272,6 +273,6 @@ public final class MirrorRuntime implements AutoCloseable {
         isClosed = true;
         changeOvers.close();
         retain(fetchers, Set.of(), MirrorFetcher::loop);
-        retain(upkeeps, Set.of(), MirrorUpkeep::loop);
+        retain(syncers, Set.of(), MirrorMetadataSyncer::loop);
     }
 }

@@ -6,14 +6,14 @@ import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.access.StoredPassword;
-import io.lograft.broker.access.Gatekeeper;
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.NearMisses;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.access.Rights;
-import io.lograft.broker.service.AccessChanges;
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.access.AclEvaluator;
+import io.lograft.broker.access.AclNearMissFinder;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.access.Subnet;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -33,22 +33,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Serves the gRPC {@code SecurityService}, which manages users, ACLs and quotas. Requires {@link GrpcGate} in front of
- * it. Thread-safe.
+ * Serves the gRPC {@code SecurityService}, which manages users, ACLs and quotas. Requires {@link GrpcAuthInterceptor}
+ * in front of it. Thread-safe.
  */
 public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServiceImplBase {
     private static final String FREE_NAME = "no ACL guards this name, so a named producer may use it";
 
-    private final Gatekeeper gatekeeper;
-    private final AccessChanges changes;
-    private final Supplier<CompletableFuture<List<BrokerProtection>>> survey;
+    private final BrokerAuthorizer authorizer;
+    private final AccessChangeService changes;
+    private final Supplier<CompletableFuture<List<BrokerProtection>>> brokerProtections;
 
     /** Creates the service. The supplier queries each live broker for its security settings. */
     public SecurityServiceApi(
-            Gatekeeper gatekeeper, AccessChanges changes, Supplier<CompletableFuture<List<BrokerProtection>>> survey) {
-        this.gatekeeper = gatekeeper;
+            BrokerAuthorizer authorizer,
+            AccessChangeService changes,
+            Supplier<CompletableFuture<List<BrokerProtection>>> brokerProtections) {
+        this.authorizer = authorizer;
         this.changes = changes;
-        this.survey = survey;
+        this.brokerProtections = brokerProtections;
     }
 
     @Override
@@ -56,68 +58,69 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         List<AccessEntry> put = valid(() -> AccessItems.entries(request.getPutList()));
         List<AccessEntry> remove = valid(() -> AccessItems.entries(request.getRemoveList()));
         if (put.isEmpty() && remove.isEmpty()) {
-            Responder.answer(client, AlterAccessResponse.getDefaultInstance());
+            GrpcUnaryResponder.respond(client, AlterAccessResponse.getDefaultInstance());
             return;
         }
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
-                changes.alter(Callers.current().orElseThrow(), put, remove)
-                        .thenApply(reply -> Responder.unlessRefused(reply, AlterAccessResponse.getDefaultInstance())));
+                changes.alter(GrpcCallerContext.current().orElseThrow(), put, remove)
+                        .thenApply(reply ->
+                                GrpcUnaryResponder.unlessRefused(reply, AlterAccessResponse.getDefaultInstance())));
     }
 
     @Override
     public void describeAccess(DescribeAccessRequest request, StreamObserver<DescribeAccessResponse> client) {
-        gatekeeper.lackOfMetadata().ifPresent(RefusedException::raise);
+        authorizer.lackOfMetadata().ifPresent(RequestFailedException::raise);
         DescribeAccessResponse.Builder response = DescribeAccessResponse.newBuilder();
-        for (AccessEntry entry : gatekeeper.image().access().values()) {
+        for (AccessEntry entry : authorizer.image().access().values()) {
             response.addItems(
                     AccessItems.item(entry instanceof StoredPassword password ? password.withoutSecrets() : entry));
         }
-        Responder.answer(client, response.build());
+        GrpcUnaryResponder.respond(client, response.build());
     }
 
     @Override
     public void explainAccess(ExplainAccessRequest request, StreamObserver<ExplainAccessResponse> client) {
-        gatekeeper.lackOfMetadata().ifPresent(RefusedException::raise);
+        authorizer.lackOfMetadata().ifPresent(RequestFailedException::raise);
         String host = request.getHost().isEmpty()
-                ? Callers.current().orElseThrow().identity().host()
+                ? GrpcCallerContext.current().orElseThrow().identity().host()
                 : address(request.getHost());
-        Identity who = new Identity(valid(() -> Names.checkUser(request.getUser())), Identity.Proof.CERTIFICATE, host);
+        CallerIdentity who = new CallerIdentity(
+                valid(() -> Names.checkUser(request.getUser())), CallerIdentity.Proof.CERTIFICATE, host);
         Operation operation = valid(() -> Operation.parse(request.getOperation()));
         Resource resource = valid(() -> Resource.parse(request.getResource()));
-        Rights rights = gatekeeper.rights();
-        Rights.Verdict verdict = rights.decide(who, operation, resource);
-        int version = gatekeeper.image().metadataVersion();
+        AclEvaluator acls = authorizer.acls();
+        AclEvaluator.AclDecision decision = acls.decide(who, operation, resource);
+        int version = authorizer.image().metadataVersion();
         boolean isFreeName = resource.type() == Resource.Type.TRANSACTIONAL_ID
                 && operation == Operation.WRITE
-                && verdict.ground() == Rights.Ground.RULES
-                && rights.producerNames()
-                        .guarding(who, resource.name(), version)
-                        .isEmpty();
+                && decision.basis() == AclEvaluator.Basis.RULES
+                && acls.producerNames().guarding(who, resource.name(), version).isEmpty();
         // A name that is free for named producers is still denied as a transactional id, once there are transactions.
         boolean isAllowedAsName = isFreeName && !InternalTopic.TRANSACTIONS.isReservedIn(version);
-        String reason = verdict.reason();
+        String reason = decision.reason();
         if (isAllowedAsName) {
             reason = FREE_NAME;
-        } else if (isFreeName && !verdict.isAllowed()) {
+        } else if (isFreeName && !decision.isAllowed()) {
             reason = "no ACL allows transactions with this id; but " + FREE_NAME;
         }
-        Responder.answer(
+        GrpcUnaryResponder.respond(
                 client,
                 ExplainAccessResponse.newBuilder()
-                        .setAllowed(verdict.isAllowed() || isAllowedAsName)
-                        .setEnforced(gatekeeper.isEnforcing())
+                        .setAllowed(decision.isAllowed() || isAllowedAsName)
+                        .setEnforced(authorizer.isEnforcing())
                         .setReason(reason)
-                        .setSuperUser(verdict.ground() == Rights.Ground.SUPER_USER)
-                        .addAllNearMisses(new NearMisses(rights, who, operation, resource).find())
+                        .setSuperUser(decision.basis() == AclEvaluator.Basis.SUPER_USER)
+                        .addAllNearMisses(new AclNearMissFinder(acls, who, operation, resource).find())
                         .build());
     }
 
     @Override
     public void describeSecurity(DescribeSecurityRequest request, StreamObserver<DescribeSecurityResponse> client) {
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
-                survey.get()
+                brokerProtections
+                        .get()
                         .thenApply(brokers -> DescribeSecurityResponse.newBuilder()
                                 .addAllBrokers(brokers)
                                 .build()));
@@ -139,7 +142,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
     }
 
     /** Returns an exception with which the interceptor ends the call. */
-    private static RefusedException invalid(String why) {
-        return new RefusedException(ErrorCode.INVALID_REQUEST, why);
+    private static RequestFailedException invalid(String why) {
+        return new RequestFailedException(ErrorCode.INVALID_REQUEST, why);
     }
 }

@@ -2,17 +2,17 @@ package io.lograft.broker.api.admin;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.Failures;
+import io.lograft.broker.api.ProtoFailures;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.service.TopicChanges;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.TopicCommandBatch;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
@@ -92,7 +92,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private static final int TOPICS_MAX = 1_000;
     private final ClusterState state;
     private final CommandSubmitter controller;
-    private final TopicChanges changes;
+    private final TopicAdminService changes;
     private final QuorumAdmin quorum;
     private final Leadership leadership;
     private final Assignment assignment;
@@ -111,7 +111,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     public AdminServiceApi(
             ClusterState state,
             CommandSubmitter controller,
-            TopicChanges changes,
+            TopicAdminService changes,
             QuorumAdmin quorum,
             Leadership leadership,
             Assignment assignment,
@@ -133,8 +133,8 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             return;
         }
         List<CompletableFuture<TopicResult>> results = new ArrayList<>();
-        CommandBatch batch = new CommandBatch(state.image(), controller);
-        TopicChanges together = changes.in(batch);
+        TopicCommandBatch batch = new TopicCommandBatch(state.image(), controller);
+        TopicAdminService together = changes.in(batch);
         for (NewTopic topic : request.getTopicsList()) {
             results.add(together.create(
                             topic.getName(),
@@ -152,25 +152,25 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     }
 
     /** Adds a warning if the new topic has fewer replicas than the default, because brokers are down. */
-    private TopicResult withWarning(NewTopic asked, TopicResult made) {
+    private TopicResult withWarning(NewTopic requested, TopicResult created) {
         ClusterImage image = state.image();
         int known = image.replicaBrokers().size();
         int usual = Math.min(changes.defaults().replicationFactor(), known);
-        if (made.hasFailure() || asked.getReplicationFactor() != 0 || made.getReplicationFactor() >= usual) {
-            return made;
+        if (created.hasFailure() || requested.getReplicationFactor() != 0 || created.getReplicationFactor() >= usual) {
+            return created;
         }
         long available =
                 image.replicaBrokers().stream().filter(BrokerImage::isAvailable).count();
         String later = image.supports(Feature.TOPIC_GROWTH)
                 ? "; it gets the others once they are back"
                 : ", and keeps that number; once they are back: lograft partition reassign plan --topic "
-                        + made.getName() + " --replication-factor " + usual;
-        String warning =
-                "topic " + made.getName() + " has " + Amount.of(made.getReplicationFactor(), "replica") + " instead of "
-                        + usual + ", as " + available + " of " + Amount.present(known, "broker")
-                        + " available" + later;
+                        + created.getName() + " --replication-factor " + usual;
+        String warning = "topic " + created.getName() + " has " + Amount.of(created.getReplicationFactor(), "replica")
+                + " instead of "
+                + usual + ", as " + available + " of " + Amount.present(known, "broker")
+                + " available" + later;
         LOG.warn("{}", warning);
-        return made.toBuilder().setWarning(warning).build();
+        return created.toBuilder().setWarning(warning).build();
     }
 
     @Override
@@ -179,12 +179,12 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             return;
         }
         if (request.getTopicIdsMap().values().stream().anyMatch(id -> id.size() != TopicId.SIZE_BYTES)) {
-            Responder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes");
+            GrpcUnaryResponder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes");
             return;
         }
         List<CompletableFuture<TopicResult>> results = new ArrayList<>();
-        CommandBatch batch = new CommandBatch(state.image(), controller);
-        TopicChanges together = changes.in(batch);
+        TopicCommandBatch batch = new TopicCommandBatch(state.image(), controller);
+        TopicAdminService together = changes.in(batch);
         for (String name : request.getNamesList()) {
             Optional<TopicId> id =
                     Optional.ofNullable(request.getTopicIdsMap().get(name)).map(WireBytes::topicId);
@@ -284,21 +284,23 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         } else {
             Set<String> seen = new HashSet<>();
             for (String name : names) {
-                why = seen.add(name) ? why : "topic '" + TopicRules.abbreviate(name) + "' is named twice";
+                why = seen.add(name)
+                        ? why
+                        : "topic '" + TopicNameAndConfigValidator.abbreviate(name) + "' is named twice";
             }
         }
         if (why != null) {
-            Responder.refuse(client, ErrorCode.INVALID_REQUEST, why);
+            GrpcUnaryResponder.refuse(client, ErrorCode.INVALID_REQUEST, why);
         }
         return why != null;
     }
 
-    private static TopicResult result(String name, CommandReply reply) {
+    private static TopicResult result(String name, MetadataCommandReply reply) {
         TopicResult.Builder result = TopicResult.newBuilder().setName(name).setTopicId(ByteString.EMPTY);
         if (!reply.isOk()) {
-            return result.setFailure(Failures.of(reply)).build();
+            return result.setFailure(ProtoFailures.of(reply)).build();
         }
-        if (reply.result() instanceof CommandReply.TopicOutcome outcome) {
+        if (reply.result() instanceof MetadataCommandReply.TopicOutcome outcome) {
             result.setTopicId(WireBytes.topicId(outcome.id()))
                     .setPartitionCount(outcome.partitionCount())
                     .setReplicationFactor(outcome.replicationFactor());
@@ -310,6 +312,6 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             List<CompletableFuture<TopicResult>> results,
             StreamObserver<T> client,
             Function<List<TopicResult>, T> response) {
-        Responder.answerLater(client, Futures.all(results).thenApply(response));
+        GrpcUnaryResponder.respondLater(client, Futures.all(results).thenApply(response));
     }
 }

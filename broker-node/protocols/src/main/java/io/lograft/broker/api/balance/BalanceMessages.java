@@ -1,7 +1,7 @@
 package io.lograft.broker.api.balance;
 
 import io.lograft.broker.balance.BalanceStatus;
-import io.lograft.broker.balance.BrokerOutlook;
+import io.lograft.broker.balance.BrokerHealingStatus;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.image.ClusterImage;
@@ -37,14 +37,14 @@ final class BalanceMessages {
                         .map(BalanceMessages::move)
                         .toList())
                 .setMoveCount(moves.size());
-        status.holdups().forEach((holdup, all) -> {
+        status.blocked().forEach((holdup, all) -> {
             List<TopicPartition> held = all.stream().filter(isAsked).sorted().toList();
             if (!held.isEmpty()) {
                 response.addHoldupsBuilder()
                         .setBrokerId(holdup.broker().value())
-                        .setObstacle(holdup.obstacle().name())
+                        .setObstacle(holdup.cause().name())
                         .setText(holdup.text())
-                        .setCure(holdup.cure())
+                        .setCure(holdup.remedy())
                         .setIsBlocking(holdup.isBlocking())
                         .setPartitionCount(held.size())
                         .addAllPartitions(held.stream()
@@ -67,7 +67,7 @@ final class BalanceMessages {
         return response.build();
     }
 
-    private static DescribeBalanceResponse.Broker broker(BrokerOutlook outlook) {
+    private static DescribeBalanceResponse.Broker broker(BrokerHealingStatus outlook) {
         DescribeBalanceResponse.Broker.Builder broker = DescribeBalanceResponse.Broker.newBuilder()
                 .setBrokerId(outlook.broker().value())
                 .setOutlook(outlook.text())

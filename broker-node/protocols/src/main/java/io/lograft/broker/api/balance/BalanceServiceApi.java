@@ -1,13 +1,13 @@
 package io.lograft.broker.api.balance;
 
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.balance.RetirementSteps;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.balance.BrokerRetirementSteps;
 import io.lograft.broker.balance.runtime.BalancerRuntime;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Retirement;
@@ -65,10 +65,10 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
 
     @Override
     public void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceResponse> client) {
-        Responder.serve(
+        GrpcUnaryResponder.serve(
                 client,
                 () -> otherController(request.getIsForwarded())
-                        .map(controller -> peers.ask(
+                        .map(controller -> peers.call(
                                 controller,
                                 BalanceServiceGrpc.getDescribeBalanceMethod(),
                                 request.toBuilder().setIsForwarded(true).build(),
@@ -79,11 +79,11 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
 
     @Override
     public void rebalanceCluster(RebalanceClusterRequest request, StreamObserver<RebalanceClusterResponse> client) {
-        Responder.serve(client, () -> {
+        GrpcUnaryResponder.serve(client, () -> {
             checkVersion();
             checkThrottle(request.getThrottleBytesPerSecond());
             return otherController(request.getIsForwarded())
-                    .map(controller -> peers.ask(
+                    .map(controller -> peers.call(
                             controller,
                             BalanceServiceGrpc.getRebalanceClusterMethod(),
                             request.toBuilder().setIsForwarded(true).build(),
@@ -97,7 +97,7 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
                 .thenCompose(moves -> balancer.begin(request.getValidateOnly() ? List.of() : moves)
                         .thenCompose(reply -> {
                             if (!reply.isOk()) {
-                                throw new RefusedException(
+                                throw new RequestFailedException(
                                         ErrorCode.UNSAFE_CHANGE,
                                         "not all moves have begun, because the cluster changed meanwhile: "
                                                 + reply.message());
@@ -121,18 +121,18 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
 
     @Override
     public void setMaintenance(SetMaintenanceRequest request, StreamObserver<SetMaintenanceResponse> client) {
-        Responder.serve(client, () -> {
+        GrpcUnaryResponder.serve(client, () -> {
             checkVersion();
             long durationMs = request.getDurationMs();
             if (durationMs < 0 || durationMs > MAINTENANCE_MAX.toMillis()) {
-                throw new RefusedException(
+                throw new RequestFailedException(
                         ErrorCode.INVALID_REQUEST,
                         "a maintenance lasts up to " + MAINTENANCE_MAX.toDays() + " days, not " + durationMs + " ms");
             }
             long untilMs = durationMs == 0 ? 0 : System.currentTimeMillis() + durationMs;
             return commands.submit(new MetadataCommand.SetMaintenance(
                             broker(request.getBrokerId()).id(), untilMs))
-                    .thenApply(reply -> Responder.unlessRefused(
+                    .thenApply(reply -> GrpcUnaryResponder.unlessRefused(
                             reply,
                             SetMaintenanceResponse.newBuilder()
                                     .setUntilMs(untilMs)
@@ -142,16 +142,17 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
 
     @Override
     public void retireBroker(RetireBrokerRequest request, StreamObserver<RetireBrokerResponse> client) {
-        Responder.serve(client, () -> {
+        GrpcUnaryResponder.serve(client, () -> {
             checkVersion();
             BrokerImage broker = broker(request.getBrokerId());
             Optional<Retirement> order = request.getCancels() ? Optional.empty() : Optional.of(order(request));
-            order.flatMap(wanted -> RetirementSteps.refusal(broker, wanted, state.voters()))
+            order.flatMap(wanted -> BrokerRetirementSteps.refusal(broker, wanted, state.voters()))
                     .ifPresent(why -> {
-                        throw new RefusedException(ErrorCode.UNSAFE_CHANGE, why);
+                        throw new RequestFailedException(ErrorCode.UNSAFE_CHANGE, why);
                     });
             return commands.submit(new MetadataCommand.RetireBroker(broker.id(), order))
-                    .thenApply(reply -> Responder.unlessRefused(reply, RetireBrokerResponse.getDefaultInstance()));
+                    .thenApply(reply ->
+                            GrpcUnaryResponder.unlessRefused(reply, RetireBrokerResponse.getDefaultInstance()));
         });
     }
 
@@ -166,9 +167,9 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
 
     @Override
     public void reportDisks(ReportDisksRequest request, StreamObserver<ReportDisksResponse> client) {
-        Responder.serve(
+        GrpcUnaryResponder.serve(
                 client,
-                reports::own,
+                reports::localReport,
                 failure -> new Failure(
                         ErrorCode.UNAVAILABLE,
                         "broker " + state.self() + " cannot read its log directories now: " + failure));
@@ -189,7 +190,7 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
     private void checkVersion() {
         int version = state.image().metadataVersion();
         if (!Feature.HEALING.isSupportedAt(version)) {
-            throw new RefusedException(
+            throw new RequestFailedException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "this needs metadata version " + Feature.HEALING.version() + ", and the cluster has " + version
                             + ". Once all brokers run this version: lograft metadata upgrade");
@@ -198,7 +199,7 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
 
     private static void checkThrottle(long bytesPerSecond) {
         if (bytesPerSecond < 0) {
-            throw new RefusedException(
+            throw new RequestFailedException(
                     ErrorCode.INVALID_REQUEST,
                     "a throttle of " + bytesPerSecond + " bytes per second, must not be negative");
         }

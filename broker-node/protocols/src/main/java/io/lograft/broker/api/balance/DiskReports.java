@@ -1,8 +1,8 @@
 package io.lograft.broker.api.balance;
 
 import io.lograft.broker.balance.BrokerReport;
-import io.lograft.broker.service.DirectoryOperations;
-import io.lograft.broker.service.LocalReplicas;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.service.LogDirectoryOperations;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReportDisksResponse;
@@ -17,26 +17,26 @@ import java.util.concurrent.CompletableFuture;
  * Builds this broker's report of disk usage and replica sizes for the balancer on the controller, and parses those of
  * other brokers. Thread-safe.
  */
-public record DiskReports(DirectoryOperations directories, LocalReplicas replicas) {
+public record DiskReports(LogDirectoryOperations directories, LocalReplicaDescriber replicas) {
 
-    CompletableFuture<ReportDisksResponse> own() {
-        List<DirectoryOperations.Move> moves = directories.moves().stream()
-                .filter(move -> move.state() == DirectoryOperations.MoveState.WAITING
-                        || move.state() == DirectoryOperations.MoveState.COPYING)
+    CompletableFuture<ReportDisksResponse> localReport() {
+        List<LogDirectoryOperations.Move> moves = directories.moves().stream()
+                .filter(move -> move.state() == LogDirectoryOperations.MoveState.WAITING
+                        || move.state() == LogDirectoryOperations.MoveState.COPYING)
                 .toList();
         return directories
                 .directories()
                 .thenApply(all -> ReportDisksResponse.newBuilder()
                         .setIsMovingReplica(!moves.isEmpty())
                         .addAllDisks(all.stream()
-                                .filter(directory -> directory.state() != DirectoryOperations.State.OFFLINE)
+                                .filter(directory -> directory.state() != LogDirectoryOperations.State.OFFLINE)
                                 .map(directory -> disk(directory, moves))
                                 .toList())
                         .build());
     }
 
     private ReportDisksResponse.Disk disk(
-            DirectoryOperations.Directory directory, List<DirectoryOperations.Move> moves) {
+            LogDirectoryOperations.Directory directory, List<LogDirectoryOperations.Move> moves) {
         long comingBytes = moves.stream()
                 .filter(move -> move.to().equals(directory.path()))
                 .mapToLong(move -> Math.max(0, move.totalBytes() - move.copiedBytes()))

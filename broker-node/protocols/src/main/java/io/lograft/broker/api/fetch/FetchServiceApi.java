@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * because reading old records may block on the disk and must not delay the partition loops. Thread-safe.
  */
 public final class FetchServiceApi extends FetchServiceGrpc.FetchServiceImplBase {
-    private final FetchSession.Environment environment;
+    private final GrpcFetchSession.Environment environment;
     private final EventLoopGroup loops;
     private final AtomicInteger sessions = new AtomicInteger();
 
@@ -23,14 +23,14 @@ public final class FetchServiceApi extends FetchServiceGrpc.FetchServiceImplBase
      * @param environment the dependencies that all sessions share
      * @param loops the loops to which sessions are assigned round-robin
      */
-    public FetchServiceApi(FetchSession.Environment environment, EventLoopGroup loops) {
+    public FetchServiceApi(GrpcFetchSession.Environment environment, EventLoopGroup loops) {
         this.environment = environment;
         this.loops = loops;
     }
 
     @Override
     public StreamObserver<FetchRequest> fetch(StreamObserver<FetchResponse> responses) {
-        return new FetchSession(
+        return new GrpcFetchSession(
                 environment, loops.loopFor(sessions.getAndIncrement()), (ServerCallStreamObserver<FetchResponse>)
                         responses);
     }

@@ -2,16 +2,16 @@ package io.lograft.broker.api.group;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.api.ClusterFacts;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.api.BrokerClusterView;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.runtime.GroupCoordinators;
-import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.BrokerEndpoint;
@@ -52,35 +52,40 @@ import java.util.function.Supplier;
 public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase {
     private static final int GROUPS_MAX = 1_000;
 
-    private final GroupCoordinators coordinators;
-    private final GroupCoordination coordination;
+    private final GroupCoordinatorRuntime coordinators;
+    private final GroupCoordinatorService coordination;
     private final ClusterState state;
-    private final ClusterFacts facts;
-    private final CreditReports credit = new CreditReports();
+    private final BrokerClusterView cluster;
+    private final ConsumerCreditTracker credit = new ConsumerCreditTracker();
 
     /**
      * Creates a service that serves the groups coordinated by this broker, and finds the coordinators of the others.
      */
     public GroupServiceApi(
-            GroupCoordinators coordinators, GroupCoordination coordination, ClusterState state, ClusterFacts facts) {
+            GroupCoordinatorRuntime coordinators,
+            GroupCoordinatorService coordination,
+            ClusterState state,
+            BrokerClusterView cluster) {
         this.coordinators = coordinators;
         this.coordination = coordination;
         this.state = state;
-        this.facts = facts;
+        this.cluster = cluster;
     }
 
     private static String clientHost() {
-        return Callers.current().map(caller -> caller.identity().host()).orElse("");
+        return GrpcCallerContext.current()
+                .map(caller -> caller.identity().host())
+                .orElse("");
     }
 
     @Override
     public void findCoordinator(FindCoordinatorRequest request, StreamObserver<FindCoordinatorResponse> client) {
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 coordination
                         .find(request.getGroupId())
                         .thenApply(coordinator -> FindCoordinatorResponse.newBuilder()
-                                .setCoordinator(facts.coordinatorAt(coordinator))
+                                .setCoordinator(cluster.coordinatorAt(coordinator))
                                 .build()));
     }
 
@@ -90,37 +95,46 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
         serve(
                 client,
                 () -> {
-                    GroupRequest.ConsumerHeartbeat checked = GroupRequests.of(request, host);
-                    credit.note(request);
+                    GroupRequest.ConsumerHeartbeat checked = GroupRequestDecoder.of(request, host);
+                    credit.update(request);
                     return checked;
                 },
-                (asked, reply) -> GroupResponses.heartbeat(reply));
+                (decoded, reply) -> GroupResponseEncoder.heartbeat(reply));
     }
 
     @Override
     public void joinGroup(JoinGroupRequest request, StreamObserver<JoinGroupResponse> client) {
         String host = clientHost();
-        serve(client, () -> GroupRequests.of(request, host), (asked, reply) -> GroupResponses.joined(reply));
+        serve(
+                client,
+                () -> GroupRequestDecoder.of(request, host),
+                (decoded, reply) -> GroupResponseEncoder.joined(reply));
     }
 
     @Override
     public void syncGroup(SyncGroupRequest request, StreamObserver<SyncGroupResponse> client) {
-        serve(client, () -> GroupRequests.of(request), (asked, reply) -> GroupResponses.synced(reply));
+        serve(client, () -> GroupRequestDecoder.of(request), (decoded, reply) -> GroupResponseEncoder.synced(reply));
     }
 
     @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> client) {
-        serve(client, () -> GroupRequests.of(request), (asked, reply) -> HeartbeatResponse.getDefaultInstance());
+        serve(
+                client,
+                () -> GroupRequestDecoder.of(request),
+                (decoded, reply) -> HeartbeatResponse.getDefaultInstance());
     }
 
     @Override
     public void leaveGroup(LeaveGroupRequest request, StreamObserver<LeaveGroupResponse> client) {
-        serve(client, () -> GroupRequests.of(request), (asked, reply) -> LeaveGroupResponse.getDefaultInstance());
+        serve(
+                client,
+                () -> GroupRequestDecoder.of(request),
+                (decoded, reply) -> LeaveGroupResponse.getDefaultInstance());
     }
 
     @Override
     public void commitOffsets(CommitOffsetsRequest request, StreamObserver<CommitOffsetsResponse> client) {
-        serve(client, () -> GroupRequests.of(request), GroupResponses::committed);
+        serve(client, () -> GroupRequestDecoder.of(request), GroupResponseEncoder::committed);
     }
 
     @Override
@@ -129,25 +143,25 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
             serve(
                     client,
                     () -> new GroupRequest.FetchStableOffsets(
-                            request.getGroupId(), GroupRequests.partitions(request.getStablePartitionsList())),
-                    (asked, gone) -> coordination
-                            .fetchStableOffsets(asked, gone)
-                            .thenApply(reply -> busyIfPending(asked, reply)),
-                    (asked, reply) -> GroupResponses.offsets(reply));
+                            request.getGroupId(), GroupRequestDecoder.partitions(request.getStablePartitionsList())),
+                    (decoded, cancelled) -> coordination
+                            .fetchStableOffsets(decoded, cancelled)
+                            .thenApply(reply -> busyIfPending(decoded, reply)),
+                    (decoded, reply) -> GroupResponseEncoder.offsets(reply));
             return;
         }
         serve(
                 client,
                 () -> new GroupRequest.FetchOffsets(request.getGroupId()),
                 coordination::fetchOffsets,
-                (asked, reply) -> GroupResponses.offsets(reply));
+                (decoded, reply) -> GroupResponseEncoder.offsets(reply));
     }
 
-    private static GroupReply busyIfPending(GroupRequest.FetchStableOffsets asked, GroupReply reply) {
+    private static GroupReply busyIfPending(GroupRequest.FetchStableOffsets decoded, GroupReply reply) {
         return reply instanceof GroupReply.Offsets offsets
-                        && asked.partitions().stream().anyMatch(offsets.unstable()::contains)
+                        && decoded.partitions().stream().anyMatch(offsets.unstable()::contains)
                 ? new GroupReply.Refused(
-                        ErrorCode.BUSY, "an open transaction has offsets pending in group '" + asked.groupId() + "'")
+                        ErrorCode.BUSY, "an open transaction has offsets pending in group '" + decoded.groupId() + "'")
                 : reply;
     }
 
@@ -165,28 +179,28 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
             Supplier<R> request,
             BiFunction<R, CompletableFuture<Void>, CompletableFuture<GroupReply>> handler,
             BiFunction<R, GroupReply, A> response) {
-        CompletableFuture<Void> gone = new CompletableFuture<>();
-        ((ServerCallStreamObserver<A>) client).setOnCancelHandler(() -> gone.complete(null));
-        Responder.serve(client, () -> {
-            R asked = request.get();
-            return handler.apply(asked, gone).thenApply(reply -> {
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
+        ((ServerCallStreamObserver<A>) client).setOnCancelHandler(() -> cancelled.complete(null));
+        GrpcUnaryResponder.serve(client, () -> {
+            R decoded = request.get();
+            return handler.apply(decoded, cancelled).thenApply(reply -> {
                 if (reply instanceof GroupReply.Refused refused) {
-                    throw new RefusedException(refused.failure());
+                    throw new RequestFailedException(refused.failure());
                 }
-                return response.apply(asked, reply);
+                return response.apply(decoded, reply);
             });
         });
     }
 
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> client) {
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 coordinators
                         .list()
                         .thenApply(groups -> ListGroupsResponse.newBuilder()
                                 .addAllGroups(groups.stream()
-                                        .map(GroupResponses::summary)
+                                        .map(GroupResponseEncoder::summary)
                                         .toList())
                                 .build()),
                 failure -> new Failure(
@@ -219,9 +233,10 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
         serve(
                 client,
                 () -> new GroupRequest.DeleteOffsets(
-                        request.getGroupId(), List.copyOf(GroupRequests.partitions(request.getPartitionsList()))),
-                (asked, gone) -> coordinators.handle(asked, gone).thenApply(GroupServiceApi::orFirstRefusal),
-                (asked, reply) -> DeleteOffsetsResponse.getDefaultInstance());
+                        request.getGroupId(), List.copyOf(GroupRequestDecoder.partitions(request.getPartitionsList()))),
+                (decoded, cancelled) ->
+                        coordinators.handle(decoded, cancelled).thenApply(GroupServiceApi::orFirstRefusal),
+                (decoded, reply) -> DeleteOffsetsResponse.getDefaultInstance());
     }
 
     private static GroupReply orFirstRefusal(GroupReply reply) {
@@ -240,20 +255,20 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
             Function<String, GroupRequest> request,
             Function<List<GroupDescription>, A> response) {
         if (groupIds.isEmpty() || groupIds.size() > GROUPS_MAX) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.INVALID_REQUEST,
                     groupIds.size() + " groups in one request, 1 to " + GROUPS_MAX + " are allowed");
             return;
         }
 
-        BrokerEndpoint self = facts.endpoint(state.self()).orElseGet(BrokerEndpoint::getDefaultInstance);
+        BrokerEndpoint self = cluster.endpoint(state.self()).orElseGet(BrokerEndpoint::getDefaultInstance);
         List<CompletableFuture<GroupDescription>> parts = new ArrayList<>();
         for (String groupId : groupIds) {
             parts.add(coordinators
                     .handle(request.apply(groupId), new CompletableFuture<>())
-                    .thenApply(reply -> GroupResponses.description(groupId, reply, self)));
+                    .thenApply(reply -> GroupResponseEncoder.description(groupId, reply, self)));
         }
-        Responder.answerLater(client, Futures.all(parts).thenApply(response));
+        GrpcUnaryResponder.respondLater(client, Futures.all(parts).thenApply(response));
     }
 }

@@ -1,17 +1,17 @@
 package io.lograft.broker.api.leadership;
 
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.Failures;
+import io.lograft.broker.api.ProtoFailures;
 import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -43,12 +43,12 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
 
     private final ClusterState state;
     private final CommandSubmitter controller;
-    private final PartitionChanges changes;
+    private final PartitionAdminService changes;
     private final FencingHistory history;
 
     /** Creates a handler that submits changes to the controller, and serves queries from the local metadata image. */
     public LeadershipOperations(
-            ClusterState state, CommandSubmitter controller, PartitionChanges changes, FencingHistory history) {
+            ClusterState state, CommandSubmitter controller, PartitionAdminService changes, FencingHistory history) {
         this.state = state;
         this.controller = controller;
         this.changes = changes;
@@ -61,11 +61,11 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     public void electLeaders(ElectLeadersRequest request, StreamObserver<ElectLeadersResponse> client) {
         Optional<ElectionKind> election = election(request);
         if (election.isEmpty()) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client, ErrorCode.INVALID_REQUEST, "type is " + request.getType() + ", not a type of election");
             return;
         }
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 changes.elect(request.getTopic(), request.getPartitionsList(), election.get())
                         .thenApply(outcome -> response(request.getTopic(), outcome)));
@@ -79,8 +79,8 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
         };
     }
 
-    private ElectLeadersResponse response(String topic, PartitionChanges.Outcome outcome) {
-        Responder.check(outcome.whole());
+    private ElectLeadersResponse response(String topic, PartitionAdminService.Outcome outcome) {
+        GrpcUnaryResponder.check(outcome.whole());
         List<PartitionImage> now =
                 state.image().hostedTopic(topic).map(TopicImage::partitions).orElse(List.of());
         ElectLeadersResponse.Builder response = ElectLeadersResponse.newBuilder();
@@ -92,7 +92,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                     .setLeader(known.map(PartitionImage::leader).orElse(-1))
                     .setLeaderEpoch(known.map(PartitionImage::leaderEpoch).orElse(-1));
             if (!reply.isOk()) {
-                result.setFailure(Failures.of(reply));
+                result.setFailure(ProtoFailures.of(reply));
             }
         });
         return response.build();
@@ -109,7 +109,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
         }
         BrokerRef ref = broker.get().ref();
         LOG.info("draining broker {} at an operator's request", ref);
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 controller.submit(new MetadataCommand.DrainBroker(ref, true)).thenApply(reply -> drained(ref, reply)));
     }
@@ -118,22 +118,22 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     public void undrainBroker(UndrainBrokerRequest request, StreamObserver<UndrainBrokerResponse> client) {
         broker(request.getBrokerId())
                 .ifPresentOrElse(
-                        broker -> Responder.answerLater(
+                        broker -> GrpcUnaryResponder.respondLater(
                                 client,
                                 controller
                                         .submit(new MetadataCommand.UndrainBroker(broker.ref()))
-                                        .thenApply(reply -> Responder.unlessRefused(
+                                        .thenApply(reply -> GrpcUnaryResponder.unlessRefused(
                                                 reply, UndrainBrokerResponse.getDefaultInstance()))),
                         () -> client.onError(PeerCalls.unknown(request.getBrokerId())));
     }
 
-    private DrainBrokerResponse drained(BrokerRef ref, CommandReply reply) {
-        Responder.check(reply);
+    private DrainBrokerResponse drained(BrokerRef ref, MetadataCommandReply reply) {
+        GrpcUnaryResponder.check(reply);
         ClusterImage image = state.image();
         return DrainBrokerResponse.newBuilder()
                 .setBrokerEpoch(ref.epoch())
                 .setPartitionsChanged(
-                        reply.result() instanceof CommandReply.PartitionsChanged changed ? changed.count() : 0)
+                        reply.result() instanceof MetadataCommandReply.PartitionsChanged changed ? changed.count() : 0)
                 .setLeadershipsLeft(count(image, partition -> partition.isLedBy(ref.id())))
                 .setInSyncLeft(count(image, partition -> partition.isr().contains(ref.id())))
                 .build();
@@ -157,10 +157,11 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
 
     @Override
     public void forgetBroker(ForgetBrokerRequest request, StreamObserver<ForgetBrokerResponse> client) {
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 changes.forgetBroker(request.getBrokerId())
-                        .thenApply(reply -> Responder.unlessRefused(reply, ForgetBrokerResponse.getDefaultInstance())));
+                        .thenApply(reply ->
+                                GrpcUnaryResponder.unlessRefused(reply, ForgetBrokerResponse.getDefaultInstance())));
     }
 
     @Override
@@ -181,7 +182,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                     .setLeaderCount(count(image, partition -> partition.isLedBy(broker.id())))
                     .setInSyncCount(count(image, partition -> partition.isr().contains(broker.id()))));
         }
-        Responder.answer(client, response.build());
+        GrpcUnaryResponder.respond(client, response.build());
     }
 
     /** Explains why the broker is fenced or draining, as far as the metadata shows. */

@@ -3,11 +3,11 @@ package io.lograft.broker.api.metadata;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.Futures;
-import io.lograft.broker.monitoring.UnreachableLeaders;
+import io.lograft.broker.monitoring.UnreachableLeaderFinder;
 import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.control.Restoration;
+import io.lograft.broker.transport.GrpcUnaryResponder;
+import io.lograft.metadata.control.MetadataImageRestorer;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -45,11 +45,14 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
 
     private final ClusterState state;
     private final MetadataWatches watches;
-    private final PartitionOffsets offsets;
-    private final LogStates logStates;
+    private final PartitionOffsetSource offsets;
+    private final ReplicaLogStateCollector logStates;
 
     public MetadataServiceApi(
-            ClusterState state, MetadataWatches watches, PartitionOffsets offsets, LogStates logStates) {
+            ClusterState state,
+            MetadataWatches watches,
+            PartitionOffsetSource offsets,
+            ReplicaLogStateCollector logStates) {
         this.state = state;
         this.watches = watches;
         this.offsets = offsets;
@@ -66,11 +69,11 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                 .setControllerId(state.controller().map(BrokerId::value).orElse(-1))
                 .setMetadataVersion(image.metadataVersion())
                 .setMetadataIndex(image.index())
-                .addAllVoters(ImageMessages.numbers(state.voters()))
+                .addAllVoters(MetadataResponseEncoder.numbers(state.voters()))
                 .setWantedVoterCount(shortage.wantedCount())
-                .addAllMissingVoters(ImageMessages.numbers(shortage.missing()))
-                .addAllUnreachableLeaders(ImageMessages.numbers(UnreachableLeaders.of(image)))
-                .setAwaitsResume(Restoration.awaitsResume(image))
+                .addAllMissingVoters(MetadataResponseEncoder.numbers(shortage.missing()))
+                .addAllUnreachableLeaders(MetadataResponseEncoder.numbers(UnreachableLeaderFinder.of(image)))
+                .setAwaitsResume(MetadataImageRestorer.awaitsResume(image))
                 .setTopicCount(image.topicCount())
                 .setPartitionCount(image.partitionCount())
                 .setUnderReplicatedPartitions(image.underReplicatedCount())
@@ -88,14 +91,14 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
             }
         }
         for (BrokerImage broker : image.brokers().values()) {
-            response.addBrokers(ImageMessages.broker(broker, state)
+            response.addBrokers(MetadataResponseEncoder.broker(broker, state)
                     .addAllKafkaAddresses(broker.kafkaAddresses().stream()
                             .map(address -> AddressText.of(address.host(), address.port()))
                             .toList())
                     .setReplicaCount(replicas.getOrDefault(broker.id().value(), 0))
                     .setLeaderCount(leaders.getOrDefault(broker.id().value(), 0)));
         }
-        Responder.answer(client, response.build());
+        GrpcUnaryResponder.respond(client, response.build());
     }
 
     private static void addExamples(
@@ -121,8 +124,9 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
         image.topicIdsByName()
                 .values()
-                .forEach(id -> image.topic(id).ifPresent(topic -> response.addTopics(ImageMessages.summary(topic))));
-        Responder.answer(client, response.build());
+                .forEach(id ->
+                        image.topic(id).ifPresent(topic -> response.addTopics(MetadataResponseEncoder.summary(topic))));
+        GrpcUnaryResponder.respond(client, response.build());
     }
 
     @Override
@@ -136,24 +140,24 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         List<TopicDescription> topics = new ArrayList<>();
         for (String name : names) {
             topics.add(image.topic(name)
-                    .map(topic -> ImageMessages.topic(topic).build())
-                    .orElseGet(() -> ImageMessages.unknownTopic(name)));
+                    .map(topic -> MetadataResponseEncoder.topic(topic).build())
+                    .orElseGet(() -> MetadataResponseEncoder.unknownTopic(name)));
         }
         if (!request.getIncludeLogState()) {
-            answer(client, topics);
+            respond(client, topics);
         } else if (request.getOwnLogStateOnly()) {
-            answer(client, logStates.withOwn(topics, request.getIncludeReplicaStates()));
+            respond(client, logStates.withLocal(topics, request.getIncludeReplicaStates()));
         } else {
             logStates
                     .withAll(topics, request.getIncludeReplicaStates())
-                    .whenComplete((filled, failure) -> answer(client, failure == null ? filled : topics));
+                    .whenComplete((filled, failure) -> respond(client, failure == null ? filled : topics));
         }
     }
 
     @Override
     public void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> client) {
         if (request.getQueriesCount() > QUERIES_MAX) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.INVALID_REQUEST,
                     request.getQueriesCount() + " queries in one request, at most " + QUERIES_MAX + " are allowed");
@@ -161,7 +165,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         }
         List<CompletableFuture<OffsetAnswer>> answers =
                 request.getQueriesList().stream().map(offsets::find).toList();
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 Futures.all(answers)
                         .thenApply(all -> ListOffsetsResponse.newBuilder()
@@ -175,7 +179,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         if (!request.getClusterId().isEmpty()
                 && !clusterId.isEmpty()
                 && !request.getClusterId().equals(clusterId)) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.CLUSTER_ID_MISMATCH,
                     "the client knows cluster '" + request.getClusterId() + "', this is cluster '" + clusterId + "'");
@@ -190,7 +194,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
      */
     private boolean isRefusedWithout(ClusterImage image, StreamObserver<?> client) {
         if (image.index() == 0) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.UNAVAILABLE,
                     "broker " + state.self() + " has reached no controller yet, and knows no topics");
@@ -198,8 +202,8 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         return image.index() == 0;
     }
 
-    private static void answer(StreamObserver<DescribeTopicsResponse> client, List<TopicDescription> topics) {
-        Responder.answer(
+    private static void respond(StreamObserver<DescribeTopicsResponse> client, List<TopicDescription> topics) {
+        GrpcUnaryResponder.respond(
                 client, DescribeTopicsResponse.newBuilder().addAllTopics(topics).build());
     }
 }

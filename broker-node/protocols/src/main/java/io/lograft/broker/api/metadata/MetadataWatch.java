@@ -46,7 +46,7 @@ final class MetadataWatch {
             client.onNext(full(now, controller));
         } else if (sent.index() != now.index() || controller != sentController) {
             WatchMetadataResponse.Builder change = change(now, controller);
-            if (hasNews(change) || controller != sentController) {
+            if (hasChanges(change) || controller != sentController) {
                 client.onNext(change.build());
             }
         }
@@ -55,18 +55,18 @@ final class MetadataWatch {
     }
 
     /** Makes the next update contain the full metadata. */
-    void startOver() {
+    void requireFullUpdate() {
         sent = null;
     }
 
     private WatchMetadataResponse full(ClusterImage now, int controller) {
         WatchMetadataResponse.Builder message = message(now, controller).setFull(true);
         for (BrokerImage broker : now.brokers().values()) {
-            message.addBrokers(ImageMessages.broker(broker, state));
+            message.addBrokers(MetadataResponseEncoder.broker(broker, state));
         }
         for (TopicImage topic : now.topics()) {
             if (isWatched(topic.name())) {
-                message.addTopics(ImageMessages.topic(topic));
+                message.addTopics(MetadataResponseEncoder.topic(topic));
             }
         }
         return message.build();
@@ -80,14 +80,14 @@ final class MetadataWatch {
             // A broker announces its rack after it has registered.
             boolean isRackChanged = !now.rack(broker.id()).equals(sent.rack(broker.id()));
             if (isRoleChanged || isRackChanged || !broker.equals(sent.brokers().get(broker.id()))) {
-                message.addBrokers(ImageMessages.broker(broker, state));
+                message.addBrokers(MetadataResponseEncoder.broker(broker, state));
             }
         }
         for (TopicImage topic : now.topics()) {
             // An image shares its unchanged parts with the one before, so most comparisons end at once.
             TopicImage before = sent.topic(topic.id()).orElse(null);
             if (isWatched(topic.name()) && !Objects.equals(topic, before)) {
-                message.addTopics(ImageMessages.topic(topic));
+                message.addTopics(MetadataResponseEncoder.topic(topic));
             }
         }
         for (String name : sent.topicIdsByName().keySet()) {
@@ -105,7 +105,7 @@ final class MetadataWatch {
                 .setControllerId(controller);
     }
 
-    private static boolean hasNews(WatchMetadataResponse.Builder change) {
+    private static boolean hasChanges(WatchMetadataResponse.Builder change) {
         return change.getBrokersCount() + change.getTopicsCount() + change.getRemovedTopicsCount() > 0;
     }
 

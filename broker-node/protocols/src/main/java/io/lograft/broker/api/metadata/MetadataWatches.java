@@ -4,10 +4,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
-import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class MetadataWatches {
     private static final long WATCHES_MAX =
-            Budgets.watchesOfHeap(Runtime.getRuntime().maxMemory());
+            BrokerResourcePools.watchesOfHeap(Runtime.getRuntime().maxMemory());
 
     private final ClusterState state;
     private final EventLoop loop;
@@ -48,7 +48,7 @@ public final class MetadataWatches {
         client.setOnCancelHandler(() -> loop.execute(() -> watches.remove(watch)));
         boolean isTaken = loop.tryExecute(() -> {
             if (watches.size() >= WATCHES_MAX) {
-                Responder.refuse(client, ErrorCode.BUSY, WATCHES_MAX + " clients watch the metadata");
+                GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, WATCHES_MAX + " clients watch the metadata");
                 return;
             }
             if (!client.isCancelled()) {
@@ -57,7 +57,7 @@ public final class MetadataWatches {
             }
         });
         if (!isTaken) {
-            Responder.refuse(client, ErrorCode.BUSY, "the metadata loop is overloaded");
+            GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, "the metadata loop is overloaded");
         }
     }
 
@@ -65,23 +65,23 @@ public final class MetadataWatches {
      * Forces full updates if an ACL or role has changed, as that may show or hide any topic. Call on the loop, before
      * {@link #changed}.
      */
-    public void followRights(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+    public void resendIfAclsChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (!before.sharesAccessWith(now)
-                && records.map(all -> all.stream().anyMatch(MetadataWatches::isRight))
+                && records.map(all -> all.stream().anyMatch(MetadataWatches::affectsAuthorization))
                         .orElse(true)) {
-            watches.forEach(MetadataWatch::startOver);
+            watches.forEach(MetadataWatch::requireFullUpdate);
         }
     }
 
-    private static boolean isRight(MetadataRecord record) {
+    private static boolean affectsAuthorization(MetadataRecord record) {
         return switch (record) {
-            case MetadataRecord.AccessRecord(AccessEntry entry) -> isRight(entry);
-            case MetadataRecord.RemoveAccessRecord(AccessEntry entry) -> isRight(entry);
+            case MetadataRecord.AccessRecord(AccessEntry entry) -> affectsAuthorization(entry);
+            case MetadataRecord.RemoveAccessRecord(AccessEntry entry) -> affectsAuthorization(entry);
             default -> false;
         };
     }
 
-    private static boolean isRight(AccessEntry entry) {
+    private static boolean affectsAuthorization(AccessEntry entry) {
         return !(entry instanceof StoredPassword || entry instanceof Quota);
     }
 }

@@ -2,11 +2,11 @@ package io.lograft.broker.api.mirror;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
-import io.lograft.broker.service.AccessChanges;
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AlterMirrorRequest;
 import io.lograft.proto.v1.AlterMirrorResponse;
@@ -34,17 +34,17 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     private static final int CALLS_MAX = 32;
 
     private final MirrorRuntime mirrors;
-    private final AccessChanges access;
-    private final Semaphore places = new Semaphore(CALLS_MAX);
+    private final AccessChangeService access;
+    private final Semaphore slots = new Semaphore(CALLS_MAX);
 
-    public MirrorServiceApi(MirrorRuntime mirrors, AccessChanges access) {
+    public MirrorServiceApi(MirrorRuntime mirrors, AccessChangeService access) {
         this.mirrors = mirrors;
         this.access = access;
     }
 
     @Override
     public void createMirror(CreateMirrorRequest request, StreamObserver<CreateMirrorResponse> client) {
-        Optional<Caller> caller = Callers.current();
+        Optional<Caller> caller = GrpcCallerContext.current();
         serve(client, () -> {
             if ((request.getAcls() || request.getUsers()) && !request.getValidateOnly()) {
                 checkMayChangeAccess(caller.orElseThrow());
@@ -58,8 +58,8 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
 
     /** Throws unless the caller may change ACLs and users, because the mirror will do so later on its authority. */
     private static void checkMayChangeAccess(Caller caller) {
-        AccessChanges.refusalOf(caller).ifPresent(refusal -> {
-            throw new RefusedException(refusal);
+        AccessChangeService.refusalOf(caller).ifPresent(refusal -> {
+            throw new RequestFailedException(refusal);
         });
     }
 
@@ -74,7 +74,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
 
     @Override
     public void alterMirror(AlterMirrorRequest request, StreamObserver<AlterMirrorResponse> client) {
-        Optional<Caller> caller = Callers.current();
+        Optional<Caller> caller = GrpcCallerContext.current();
         serve(client, () -> {
             if (request.hasAccess()) {
                 checkMayChangeAccess(caller.orElseThrow());
@@ -96,7 +96,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
 
     @Override
     public void reportCopies(ReportCopiesRequest request, StreamObserver<ReportCopiesResponse> client) {
-        Responder.answer(client, mirrors.report(request.getName()));
+        GrpcUnaryResponder.respond(client, mirrors.report(request.getName()));
     }
 
     /**
@@ -104,15 +104,16 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
      * broker's identity.
      */
     <R> void serve(StreamObserver<R> client, Supplier<R> work) {
-        if (!places.tryAcquire()) {
-            Responder.refuse(client, ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker");
+        if (!slots.tryAcquire()) {
+            GrpcUnaryResponder.refuse(
+                    client, ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker");
             return;
         }
         Executor thread =
                 task -> Thread.ofPlatform().name("mirror-call").daemon().start(task);
         // The future also catches an Error, such as a missing class that the source's authentication needs.
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
-                CompletableFuture.supplyAsync(work, thread).whenComplete((response, failure) -> places.release()));
+                CompletableFuture.supplyAsync(work, thread).whenComplete((response, failure) -> slots.release()));
     }
 }

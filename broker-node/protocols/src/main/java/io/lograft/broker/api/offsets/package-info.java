@@ -1,2 +1,2 @@
-/** Serves offset queries over gRPC. {@link io.lograft.broker.api.offsets.OffsetQueries} is the entry class. */
+/** Serves offset queries over gRPC. {@link io.lograft.broker.api.offsets.GrpcListOffsetsHandler} is the entry class. */
 package io.lograft.broker.api.offsets;

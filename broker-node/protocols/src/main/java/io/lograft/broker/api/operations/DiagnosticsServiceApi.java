@@ -2,12 +2,12 @@ package io.lograft.broker.api.operations;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
-import io.lograft.broker.usage.ClientFlow;
 import io.lograft.broker.usage.ClientKey;
-import io.lograft.broker.usage.ClientLedger;
 import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.broker.usage.ClientTrafficStats;
+import io.lograft.broker.usage.ClientUsageTracker;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ClientAtBroker;
@@ -34,21 +34,21 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
     private static final long REPORT_MS_MAX = 15_000;
 
     private final ClusterState state;
-    private final ClientLedger ledger;
-    private final Supplier<CompletableFuture<DiagnoseBrokerResponse>> ownReport;
+    private final ClientUsageTracker clientTracker;
+    private final Supplier<CompletableFuture<DiagnoseBrokerResponse>> localReport;
     private final PeerCalls peers;
     private final Executor worker;
 
     /** {@code worker} walks over all connections, which must not hold up a network thread. */
     public DiagnosticsServiceApi(
             ClusterState state,
-            ClientLedger ledger,
-            Supplier<CompletableFuture<DiagnoseBrokerResponse>> ownReport,
+            ClientUsageTracker clientTracker,
+            Supplier<CompletableFuture<DiagnoseBrokerResponse>> localReport,
             PeerCalls peers,
             Executor worker) {
         this.state = state;
-        this.ledger = ledger;
-        this.ownReport = ownReport;
+        this.clientTracker = clientTracker;
+        this.localReport = localReport;
         this.peers = peers;
         this.worker = worker;
     }
@@ -57,10 +57,10 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
     public void listClients(ListClientsRequest request, StreamObserver<ListClientsResponse> client) {
         ListClientsRequest ownOnly = request.toBuilder().setOwnClientsOnly(true).build();
         CompletableFuture<ListClientsResponse.Builder> all =
-                CompletableFuture.supplyAsync(() -> ownClients(request.getUser()), worker);
+                CompletableFuture.supplyAsync(() -> localClients(request.getUser()), worker);
         for (BrokerImage broker : state.image().brokers().values()) {
             if (!request.getOwnClientsOnly() && broker.isLive() && !broker.id().equals(state.self())) {
-                CompletableFuture<ListClientsResponse> theirs = peers.ask(
+                CompletableFuture<ListClientsResponse> theirs = peers.call(
                                 broker.id(), DiagnosticsServiceGrpc.getListClientsMethod(), ownOnly)
                         .exceptionally(silent -> ListClientsResponse.newBuilder()
                                 .addSilentBrokers(broker.id().value())
@@ -71,17 +71,17 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
                 });
             }
         }
-        Responder.answerLater(client, all.thenApply(ListClientsResponse.Builder::build));
+        GrpcUnaryResponder.respondLater(client, all.thenApply(ListClientsResponse.Builder::build));
     }
 
-    private ListClientsResponse.Builder ownClients(String user) {
+    private ListClientsResponse.Builder localClients(String user) {
         Predicate<ClientKey> isWanted = key -> user.isEmpty() || key.user().equals(user);
         ListClientsResponse.Builder response = ListClientsResponse.newBuilder();
-        ledger.clients().stream()
+        clientTracker.clients().stream()
                 .filter(client -> isWanted.test(client.key()))
                 .forEach(client -> response.addClients(message(client.key(), client.software(), client.flow())
                         .setConnectionCount(client.connectionCount())));
-        List<ClientLedger.Connection> connections = ledger.connections().stream()
+        List<ClientUsageTracker.Connection> connections = clientTracker.connections().stream()
                 .filter(open -> isWanted.test(open.key()))
                 .toList();
         connections.stream()
@@ -92,7 +92,7 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
         return response.setOmittedConnections(connections.size() - response.getConnectionsCount());
     }
 
-    private ClientAtBroker.Builder message(ClientKey key, ClientSoftware software, ClientFlow rates) {
+    private ClientAtBroker.Builder message(ClientKey key, ClientSoftware software, ClientTrafficStats rates) {
         return ClientAtBroker.newBuilder()
                 .setBrokerId(state.self().value())
                 .setUser(key.user())
@@ -122,14 +122,14 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
         // Without the id, a broker that has taken over the address cannot pass the call on again.
         CompletableFuture<DiagnoseBrokerResponse> report =
                 brokerId == state.self().value()
-                        ? ownReport.get()
-                        : peers.ask(
+                        ? localReport.get()
+                        : peers.call(
                                 new BrokerId(brokerId),
                                 DiagnosticsServiceGrpc.getDiagnoseBrokerMethod(),
                                 DiagnoseBrokerRequest.getDefaultInstance(),
                                 REPORT_MS_MAX);
         // An error would make the client try all other brokers, and wait for each.
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 report.exceptionally(silent -> DiagnoseBrokerResponse.newBuilder()
                         .setBrokerId(brokerId)

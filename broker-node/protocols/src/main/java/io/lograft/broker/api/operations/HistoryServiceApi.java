@@ -5,12 +5,12 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.monitoring.HistoryRecorder;
-import io.lograft.broker.monitoring.Timeline;
+import io.lograft.broker.monitoring.MetricsHistoryRecorder;
+import io.lograft.broker.monitoring.MetricsTimeSeries;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.proto.v1.DescribeHistoryRequest;
 import io.lograft.proto.v1.DescribeHistoryResponse;
@@ -45,12 +45,12 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
     private static final int LAG_SERIES_MAX = 20;
 
     private final ClusterState state;
-    private final HistoryRecorder recorder;
+    private final MetricsHistoryRecorder recorder;
     private final PeerCalls peers;
     private final Executor worker;
 
     /** {@code worker} walks over all series, which must not hold up a network thread. */
-    public HistoryServiceApi(ClusterState state, HistoryRecorder recorder, PeerCalls peers, Executor worker) {
+    public HistoryServiceApi(ClusterState state, MetricsHistoryRecorder recorder, PeerCalls peers, Executor worker) {
         this.state = state;
         this.recorder = recorder;
         this.peers = peers;
@@ -59,15 +59,15 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
 
     @Override
     public void describeHistory(DescribeHistoryRequest request, StreamObserver<DescribeHistoryResponse> client) {
-        Optional<Caller> caller = Callers.current();
+        Optional<Caller> caller = GrpcCallerContext.current();
         boolean isPart = request.getOwnPartUntilMs() > 0;
         long untilMs = isPart ? request.getOwnPartUntilMs() : System.currentTimeMillis() - SAMPLING_MS;
         DescribeHistoryRequest part =
                 request.toBuilder().setOwnPartUntilMs(untilMs).build();
         CompletableFuture<DescribeHistoryResponse.Builder> all =
-                CompletableFuture.supplyAsync(() -> ownHistory(part), worker);
+                CompletableFuture.supplyAsync(() -> localHistory(part), worker);
         if (!isPart) {
-            for (CompletableFuture<DescribeHistoryResponse> theirs : askOthers(
+            for (CompletableFuture<DescribeHistoryResponse> theirs : queryPeers(
                     HistoryServiceGrpc.getDescribeHistoryMethod(),
                     part,
                     id -> DescribeHistoryResponse.newBuilder()
@@ -76,7 +76,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
                 all = all.thenCombine(theirs, (sum, more) -> sum.mergeFrom(more));
             }
         }
-        Responder.answerLater(client, all.thenApply(sum -> {
+        GrpcUnaryResponder.respondLater(client, all.thenApply(sum -> {
             List<MeasuredSeries> seen = sum.getSeriesList().stream()
                     .filter(series -> maySee(caller, series.getTopic(), series.getGroupId()))
                     .toList();
@@ -84,16 +84,17 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
         }));
     }
 
-    private DescribeHistoryResponse.Builder ownHistory(DescribeHistoryRequest request) {
-        Timeline timeline = recorder.timeline();
+    private DescribeHistoryResponse.Builder localHistory(DescribeHistoryRequest request) {
+        MetricsTimeSeries timeline = recorder.timeline();
         DescribeHistoryResponse.Builder response = DescribeHistoryResponse.newBuilder()
-                .setEndMs(request.getOwnPartUntilMs() / Timeline.STEP_MS * Timeline.STEP_MS)
-                .setStepMs(Timeline.STEP_MS)
+                .setEndMs(request.getOwnPartUntilMs() / MetricsTimeSeries.STEP_MS * MetricsTimeSeries.STEP_MS)
+                .setStepMs(MetricsTimeSeries.STEP_MS)
                 .setIncomplete(timeline.isIncomplete());
-        Map<Timeline.Key, float[]> found = timeline.until(request.getOwnPartUntilMs(), key -> isAsked(request, key));
-        Map<Timeline.Key, Float> peaks = new HashMap<>();
+        Map<MetricsTimeSeries.Key, float[]> found =
+                timeline.until(request.getOwnPartUntilMs(), key -> isRequested(request, key));
+        Map<MetricsTimeSeries.Key, Float> peaks = new HashMap<>();
         found.forEach((key, values) -> peaks.put(key, peak(values)));
-        for (Timeline.Measure measure : Timeline.Measure.values()) {
+        for (MetricsTimeSeries.Measure measure : MetricsTimeSeries.Measure.values()) {
             found.keySet().stream()
                     .filter(key -> key.measure() == measure)
                     .sorted(Comparator.comparing(peaks::get, Comparator.reverseOrder()))
@@ -103,7 +104,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
         return response;
     }
 
-    private static boolean isAsked(DescribeHistoryRequest request, Timeline.Key key) {
+    private static boolean isRequested(DescribeHistoryRequest request, MetricsTimeSeries.Key key) {
         if (request.getTopic().isEmpty() && request.getGroupId().isEmpty()) {
             return key.isTotal() || !key.group().isEmpty();
         }
@@ -121,7 +122,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
         return peak;
     }
 
-    private MeasuredSeries message(Timeline.Key key, float[] values) {
+    private MeasuredSeries message(MetricsTimeSeries.Key key, float[] values) {
         MeasuredSeries.Builder series = MeasuredSeries.newBuilder()
                 .setMeasure(key.measure().name().toLowerCase(Locale.ROOT))
                 .setBrokerId(state.self().value())
@@ -135,17 +136,18 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
 
     @Override
     public void listLags(ListLagsRequest request, StreamObserver<ListLagsResponse> client) {
-        Optional<Caller> caller = Callers.current();
-        CompletableFuture<ListLagsResponse.Builder> all = CompletableFuture.supplyAsync(() -> ownLags(request), worker);
+        Optional<Caller> caller = GrpcCallerContext.current();
+        CompletableFuture<ListLagsResponse.Builder> all =
+                CompletableFuture.supplyAsync(() -> localLags(request), worker);
         if (!request.getOwnPartOnly()) {
-            for (CompletableFuture<ListLagsResponse> theirs : askOthers(
+            for (CompletableFuture<ListLagsResponse> theirs : queryPeers(
                     HistoryServiceGrpc.getListLagsMethod(),
                     request.toBuilder().setOwnPartOnly(true).build(),
                     id -> ListLagsResponse.newBuilder().addSilentBrokers(id).build())) {
                 all = all.thenCombine(theirs, (sum, more) -> sum.mergeFrom(more));
             }
         }
-        Responder.answerLater(client, all.thenApply(sum -> {
+        GrpcUnaryResponder.respondLater(client, all.thenApply(sum -> {
             List<SampledLag> seen = sum.getLagsList().stream()
                     .filter(lag -> maySee(caller, lag.getTopic(), lag.getGroupId()))
                     .toList();
@@ -153,7 +155,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
         }));
     }
 
-    private ListLagsResponse.Builder ownLags(ListLagsRequest request) {
+    private ListLagsResponse.Builder localLags(ListLagsRequest request) {
         Set<String> groups = Set.copyOf(request.getGroupIdsList());
         ListLagsResponse.Builder response = ListLagsResponse.newBuilder();
         recorder.lags().stream()
@@ -169,7 +171,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
         return response;
     }
 
-    private <Q, R> List<CompletableFuture<R>> askOthers(
+    private <Q, R> List<CompletableFuture<R>> queryPeers(
             MethodDescriptor<Q, R> method, Q request, IntFunction<R> silence) {
         List<CompletableFuture<R>> answers = new ArrayList<>();
         for (BrokerImage broker : state.image().brokers().values()) {
@@ -177,7 +179,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
                 R silent = silence.apply(broker.id().value());
                 answers.add(
                         broker.isLive()
-                                ? peers.ask(broker.id(), method, request).exceptionally(failed -> silent)
+                                ? peers.call(broker.id(), method, request).exceptionally(failed -> silent)
                                 : CompletableFuture.completedFuture(silent));
             }
         }

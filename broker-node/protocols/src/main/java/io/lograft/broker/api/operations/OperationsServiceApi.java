@@ -5,24 +5,24 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.host.scrub.ScrubProgress;
-import io.lograft.broker.metrics.Traffic;
-import io.lograft.broker.monitoring.Journal;
-import io.lograft.broker.monitoring.OwnProcess;
+import io.lograft.broker.metrics.ReplicaTrafficMeter;
+import io.lograft.broker.monitoring.BrokerProcessInfo;
+import io.lograft.broker.monitoring.EventLog;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.service.LocalReplicas;
-import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.policy.PolicyGuard;
-import io.lograft.broker.transport.Callers;
+import io.lograft.broker.service.policy.TopicPolicyGuard;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
@@ -63,35 +63,35 @@ import java.util.function.Supplier;
  */
 public final class OperationsServiceApi extends OperationsServiceGrpc.OperationsServiceImplBase {
     /** The local state from which this broker responds without querying others. */
-    public record Knowledge(
+    public record LocalSources(
             ClusterState state,
-            Journal journal,
+            EventLog eventLog,
             SettingSources settings,
-            LocalReplicas replicas,
-            PolicyGuard policies,
+            LocalReplicaDescriber replicas,
+            TopicPolicyGuard policies,
             Supplier<List<ScrubProgress.Point>> damage) {}
 
     private static final int DAMAGED_REPLICAS_MAX = 100;
 
-    private final Knowledge known;
+    private final LocalSources local;
     private final ClusterState state;
     private final CommandSubmitter controller;
-    private final Supplier<CompletableFuture<Optional<String>>> upgradeObstacle;
+    private final Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason;
     private final PeerCalls peers;
     private final Executor worker;
     private final long startedMs = System.currentTimeMillis();
 
     /** {@code worker} walks over all partitions, which must not hold up a network thread. */
     public OperationsServiceApi(
-            Knowledge known,
+            LocalSources local,
             CommandSubmitter controller,
-            Supplier<CompletableFuture<Optional<String>>> upgradeObstacle,
+            Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason,
             PeerCalls peers,
             Executor worker) {
-        this.known = known;
-        this.state = known.state();
+        this.local = local;
+        this.state = local.state();
         this.controller = controller;
-        this.upgradeObstacle = upgradeObstacle;
+        this.upgradeBlockedReason = upgradeBlockedReason;
         this.peers = peers;
         this.worker = worker;
     }
@@ -99,23 +99,23 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     @Override
     public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> client) {
         ListEventsResponse.Builder response = ListEventsResponse.newBuilder();
-        Predicate<Resource> maySeeSettings = resource ->
-                Callers.current().stream().allMatch(caller -> caller.may(Operation.DESCRIBE_CONFIGS, resource));
-        for (Journal.Entry entry : known.journal().from(request.getFromIndex(), maySeeSettings)) {
+        Predicate<Resource> maySeeSettings = resource -> GrpcCallerContext.current().stream()
+                .allMatch(caller -> caller.may(Operation.DESCRIBE_CONFIGS, resource));
+        for (EventLog.Entry entry : local.eventLog().from(request.getFromIndex(), maySeeSettings)) {
             response.addEventsBuilder()
                     .setIndex(entry.index())
                     .setTimeMs(entry.timeMs())
                     .setKind(entry.kind())
                     .setText(entry.text());
         }
-        Responder.answer(client, response.build());
+        GrpcUnaryResponder.respond(client, response.build());
     }
 
     @Override
     public void listProblems(ListProblemsRequest request, StreamObserver<ListProblemsResponse> client) {
         ListProblemsResponse.Builder response = ListProblemsResponse.newBuilder();
-        known.journal().sinceMs().forEach((problem, sinceMs) -> response.putSinceMs(problem.name(), sinceMs));
-        Responder.answer(client, response.build());
+        local.eventLog().sinceMs().forEach((problem, sinceMs) -> response.putSinceMs(problem.name(), sinceMs));
+        GrpcUnaryResponder.respond(client, response.build());
     }
 
     @Override
@@ -123,15 +123,15 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         DescribeLoadRequest ownOnly =
                 request.toBuilder().setOwnPartitionsOnly(true).build();
         CompletableFuture<DescribeLoadResponse.Builder> all = CompletableFuture.supplyAsync(
-                () -> (request.getProcessesOnly() ? DescribeLoadResponse.newBuilder() : ownLoad())
-                        .addProcesses(ownProcess())
-                        .addAllDamagedReplicas(ownDamage()),
+                () -> (request.getProcessesOnly() ? DescribeLoadResponse.newBuilder() : localLoad())
+                        .addProcesses(localProcess())
+                        .addAllDamagedReplicas(localDamage()),
                 worker);
         for (BrokerImage broker : state.image().brokers().values()) {
             if (!request.getOwnPartitionsOnly()
                     && broker.isLive()
                     && !broker.id().equals(state.self())) {
-                CompletableFuture<DescribeLoadResponse> theirs = peers.ask(
+                CompletableFuture<DescribeLoadResponse> theirs = peers.call(
                                 broker.id(), OperationsServiceGrpc.getDescribeLoadMethod(), ownOnly)
                         .exceptionally(silent -> DescribeLoadResponse.newBuilder()
                                 .addSilentBrokers(broker.id().value())
@@ -139,24 +139,24 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 all = all.thenCombine(theirs, (sum, more) -> sum.mergeFrom(more));
             }
         }
-        Responder.answerLater(client, all.thenApply(DescribeLoadResponse.Builder::build));
+        GrpcUnaryResponder.respondLater(client, all.thenApply(DescribeLoadResponse.Builder::build));
     }
 
-    private BrokerProcess ownProcess() {
+    private BrokerProcess localProcess() {
         return BrokerProcess.newBuilder()
                 .setBrokerId(state.self().value())
-                .setVersion(OwnProcess.version())
+                .setVersion(BrokerProcessInfo.version())
                 .setJavaVersion(System.getProperty("java.version"))
                 .setStartedMs(startedMs)
                 .setCoreCount(Runtime.getRuntime().availableProcessors())
-                .setHeapUsedBytes(OwnProcess.heapUsedBytes())
+                .setHeapUsedBytes(BrokerProcessInfo.heapUsedBytes())
                 .setHeapMaxBytes(Runtime.getRuntime().maxMemory())
                 .build();
     }
 
-    private List<DamagedReplica> ownDamage() {
+    private List<DamagedReplica> localDamage() {
         ClusterImage image = state.image();
-        return known.damage().get().stream()
+        return local.damage().get().stream()
                 .flatMap(place -> image.topic(place.id().topic()).stream()
                         .map(topic -> DamagedReplica.newBuilder()
                                 .setTopic(topic.name())
@@ -169,10 +169,10 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .toList();
     }
 
-    private DescribeLoadResponse.Builder ownLoad() {
+    private DescribeLoadResponse.Builder localLoad() {
         DescribeLoadResponse.Builder response = DescribeLoadResponse.newBuilder();
-        for (LocalReplicas.Leader leader : known.replicas().leaders()) {
-            Traffic.Flow rates = leader.traffic().rates();
+        for (LocalReplicaDescriber.Leader leader : local.replicas().leaders()) {
+            ReplicaTrafficMeter.Flow rates = leader.traffic().rates();
             response.addPartitions(LeaderLoad.newBuilder()
                     .setTopic(leader.name().topic())
                     .setPartition(leader.name().partition())
@@ -192,27 +192,28 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         if (!request.hasBrokerId()) {
             image.topic(request.getTopic())
                     .ifPresentOrElse(
-                            topic -> Responder.answer(
-                                    client, message(known.settings().ofTopic(image, topic))),
-                            () -> Responder.refuse(
+                            topic -> GrpcUnaryResponder.respond(
+                                    client, message(local.settings().ofTopic(image, topic))),
+                            () -> GrpcUnaryResponder.refuse(
                                     client,
                                     ErrorCode.UNKNOWN_TOPIC,
-                                    "no topic has the name '" + TopicRules.abbreviate(request.getTopic()) + "'"));
+                                    "no topic has the name '"
+                                            + TopicNameAndConfigValidator.abbreviate(request.getTopic()) + "'"));
         } else if (brokerId == state.self().value()) {
-            Responder.answer(client, message(known.settings().ofBroker(image)));
+            GrpcUnaryResponder.respond(client, message(local.settings().ofBroker(image)));
         } else if (brokerId < 0) {
             client.onError(PeerCalls.unknown(brokerId));
         } else if (image.broker(new BrokerId(brokerId))
                 .filter(BrokerImage::fenced)
                 .isPresent()) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.INVALID_REQUEST,
                     "broker " + brokerId + " is not live, and only it knows its settings");
         } else {
-            Responder.answerLater(
+            GrpcUnaryResponder.respondLater(
                     client,
-                    peers.ask(new BrokerId(brokerId), OperationsServiceGrpc.getDescribeSettingsMethod(), request));
+                    peers.call(new BrokerId(brokerId), OperationsServiceGrpc.getDescribeSettingsMethod(), request));
         }
     }
 
@@ -235,12 +236,12 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         SettingsOwner owner = request.hasBrokerId()
                 ? SettingsOwner.broker(new BrokerId(request.getBrokerId()))
                 : SettingsOwner.ALL_BROKERS;
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
-                new RuntimeChanges(controller, SettingLimits.OnExcess.of(known.settings()))
+                new DynamicConfigService(controller, SettingLimits.OnExcess.of(local.settings()))
                         .alter(owner, request.getSetMap(), request.getRemoveList(), false)
-                        .thenApply(reply ->
-                                Responder.unlessRefused(reply, AlterBrokerSettingsResponse.getDefaultInstance())));
+                        .thenApply(reply -> GrpcUnaryResponder.unlessRefused(
+                                reply, AlterBrokerSettingsResponse.getDefaultInstance())));
     }
 
     @Override
@@ -248,28 +249,28 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         UpgradeMetadataResponse raised = UpgradeMetadataResponse.newBuilder()
                 .setMetadataVersion(MetadataVersion.LATEST)
                 .build();
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
-                upgradeObstacle
+                upgradeBlockedReason
                         .get()
-                        .thenCompose(obstacle -> obstacle.isPresent()
+                        .thenCompose(blockedReason -> blockedReason.isPresent()
                                 ? CompletableFuture.completedFuture(
-                                        CommandReply.refused(ErrorCode.UNSAFE_CHANGE, obstacle.get()))
+                                        MetadataCommandReply.refused(ErrorCode.UNSAFE_CHANGE, blockedReason.get()))
                                 : controller.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST)))
-                        .thenApply(reply -> Responder.unlessRefused(reply, raised)));
+                        .thenApply(reply -> GrpcUnaryResponder.unlessRefused(reply, raised)));
     }
 
     @Override
     public void saveMetadata(SaveMetadataRequest request, StreamObserver<SaveMetadataResponse> client) {
         MetadataBackup backup = new MetadataBackup(state.image(), System.currentTimeMillis());
         if (backup.image().clusterId().isEmpty()) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.UNAVAILABLE,
                     "broker " + state.self() + " has reached no controller since its start, and has no metadata");
             return;
         }
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 CompletableFuture.supplyAsync(
                         () -> SaveMetadataResponse.newBuilder()
@@ -281,12 +282,12 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     @Override
     public void listPolicyViolations(
             ListPolicyViolationsRequest request, StreamObserver<ListPolicyViolationsResponse> client) {
-        Responder.answerLater(client, CompletableFuture.supplyAsync(this::violations, worker));
+        GrpcUnaryResponder.respondLater(client, CompletableFuture.supplyAsync(this::violations, worker));
     }
 
     private ListPolicyViolationsResponse violations() {
         ListPolicyViolationsResponse.Builder response = ListPolicyViolationsResponse.newBuilder();
-        known.policies()
+        local.policies()
                 .violations(state.image())
                 .forEach((topic, violations) -> violations.forEach(one -> response.addViolationsBuilder()
                         .setTopic(topic)

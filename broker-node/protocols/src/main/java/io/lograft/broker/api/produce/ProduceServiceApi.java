@@ -2,13 +2,13 @@ package io.lograft.broker.api.produce;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.ClusterFacts;
-import io.lograft.broker.api.Failures;
-import io.lograft.broker.service.OffsetAppends;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.api.BrokerClusterView;
+import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.service.OffsetPreservingAppender;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
-import io.lograft.broker.service.ProducerIds;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.service.ProducerIdAllocator;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AllocateProducerIdRequest;
@@ -28,18 +28,21 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceImplBase {
     private final Environment environment;
-    private final ProducerIds producerIds;
-    private final OffsetAppends appends;
+    private final ProducerIdAllocator producerIds;
+    private final OffsetPreservingAppender appends;
     private final AtomicInteger sessionCount = new AtomicInteger();
 
     /** The parts of the broker that all produce streams share. */
     public record Environment(
-            ProduceIntake.Environment intake, ClusterFacts facts, ProduceLimits limits, ProduceBacklog backlog) {}
+            ProduceBatchDispatcher.Environment intake,
+            BrokerClusterView cluster,
+            ProduceLimits limits,
+            ProduceBacklogLimiter backlog) {}
 
-    public ProduceServiceApi(Environment environment, ProducerIds producerIds) {
+    public ProduceServiceApi(Environment environment, ProducerIdAllocator producerIds) {
         this.environment = environment;
         this.producerIds = producerIds;
-        this.appends = new OffsetAppends(environment.intake());
+        this.appends = new OffsetPreservingAppender(environment.intake());
     }
 
     @Override
@@ -55,25 +58,25 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
         try {
             partition = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
         } catch (IllegalArgumentException malformed) {
-            Responder.refuse(response, ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
+            GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
             return;
         }
 
         long timeoutMs = environment.limits().timeoutMs(request.getTimeoutMs());
         appends.accept(
-                new OffsetAppends.Request(partition, batches, request.getCurrentLeaderEpoch(), timeoutMs),
-                outcome -> Responder.answer(response, appended(outcome)));
+                new OffsetPreservingAppender.Request(partition, batches, request.getCurrentLeaderEpoch(), timeoutMs),
+                outcome -> GrpcUnaryResponder.respond(response, appended(outcome)));
     }
 
-    private AppendAtOffsetResponse appended(OffsetAppends.Outcome outcome) {
+    private AppendAtOffsetResponse appended(OffsetPreservingAppender.Outcome outcome) {
         AppendAtOffsetResponse.Builder answer = AppendAtOffsetResponse.newBuilder();
         return switch (outcome) {
-            case OffsetAppends.Appended done ->
+            case OffsetPreservingAppender.Appended done ->
                 answer.setNextOffset(done.nextOffset()).build();
-            case OffsetAppends.Stopped stopped ->
-                answer.setFailure(Failures.of(stopped.refusal().failure()))
+            case OffsetPreservingAppender.Stopped stopped ->
+                answer.setFailure(ProtoFailures.of(stopped.refusal().failure()))
                         .setLeaderHint(environment
-                                .facts()
+                                .cluster()
                                 .hint(
                                         stopped.refusal().leader(),
                                         stopped.refusal().leaderEpoch()))
@@ -86,10 +89,11 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
             AllocateProducerIdRequest request, StreamObserver<AllocateProducerIdResponse> response) {
         producerIds.next().whenComplete((id, failure) -> {
             if (failure != null) {
-                Responder.refuse(response, ErrorCode.CONTROLLER_UNAVAILABLE, String.valueOf(failure.getMessage()));
+                GrpcUnaryResponder.refuse(
+                        response, ErrorCode.CONTROLLER_UNAVAILABLE, String.valueOf(failure.getMessage()));
                 return;
             }
-            Responder.answer(
+            GrpcUnaryResponder.respond(
                     response,
                     AllocateProducerIdResponse.newBuilder()
                             .setProducerId(id)

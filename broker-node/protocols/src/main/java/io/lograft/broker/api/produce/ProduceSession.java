@@ -4,16 +4,16 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.api.ClusterFacts;
-import io.lograft.broker.api.Failures;
+import io.lograft.broker.api.BrokerClusterView;
+import io.lograft.broker.api.ProtoFailures;
 import io.lograft.broker.concurrent.FifoByteBudget;
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.transport.Flushable;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
-import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -34,20 +34,20 @@ import org.slf4j.LoggerFactory;
  * Serves one gRPC produce stream. Requests arrive on a network thread. Results arrive from other threads, are collected
  * under a lock, and are sent once per batch of loop tasks.
  *
- * <p>Reading pauses while a request is queued in the {@link ProduceBacklog}, while too many bytes are in flight, or
- * while the client does not read its responses.
+ * <p>Reading pauses while a request is queued in the {@link ProduceBacklogLimiter}, while too many bytes are in flight,
+ * or while the client does not read its responses.
  */
-final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable {
+final class ProduceSession implements StreamObserver<ProduceRequest>, BufferedMessageSender {
     private static final Logger LOG = LoggerFactory.getLogger(ProduceSession.class);
 
     private final ServerCallStreamObserver<ProduceResponse> observer;
-    private final ClusterFacts facts;
+    private final BrokerClusterView cluster;
     private final ProduceLimits limits;
-    private final ProduceBacklog backlog;
-    private final ProduceIntake intake;
-    private final Optional<Caller> caller = Callers.current();
+    private final ProduceBacklogLimiter backlog;
+    private final ProduceBatchDispatcher intake;
+    private final Optional<Caller> caller = GrpcCallerContext.current();
     /** Serves the requests that had to wait. */
-    private final Executor later;
+    private final Executor deferredExecutor;
 
     @GuardedBy("this")
     private ProduceResponse.Builder collected = ProduceResponse.newBuilder();
@@ -70,11 +70,11 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     ProduceSession(
             ServerCallStreamObserver<ProduceResponse> observer, ProduceServiceApi.Environment environment, int number) {
         this.observer = observer;
-        this.facts = environment.facts();
+        this.cluster = environment.cluster();
         this.limits = environment.limits();
         this.backlog = environment.backlog();
-        this.intake = new ProduceIntake(environment.intake(), number, this);
-        this.later = environment.intake().codecs().loopFor(number);
+        this.intake = new ProduceBatchDispatcher(environment.intake(), number, this);
+        this.deferredExecutor = environment.intake().codecs().loopFor(number);
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::resume);
         observer.setOnCancelHandler(this::closed);
@@ -88,7 +88,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         for (ProduceBatch batch : batches) {
             bytes += batch.getRecords().size();
         }
-        backlog.enter(bytes, started(batches.size(), bytes), new ProduceBacklog.Request() {
+        backlog.enter(bytes, started(batches.size(), bytes), new ProduceBacklogLimiter.Request() {
             @Override
             public void admitted(FifoByteBudget budget) {
                 batches.forEach(batch -> accept(batch, budget));
@@ -97,8 +97,8 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
 
             @Override
             public void admittedLater(FifoByteBudget budget) {
-                later.execute(() -> {
-                    batches.forEach(batch -> acceptUnlessGivenUp(batch, budget));
+                deferredExecutor.execute(() -> {
+                    batches.forEach(batch -> acceptUnlessClosed(batch, budget));
                     served();
                 });
             }
@@ -120,7 +120,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
      * Accepts a batch that had to wait, unless its stream has broken. The client resends such batches, and these copies
      * would land behind its newer ones.
      */
-    private void acceptUnlessGivenUp(ProduceBatch request, FifoByteBudget budget) {
+    private void acceptUnlessClosed(ProduceBatch request, FifoByteBudget budget) {
         if (isClosed() && acks(request) != RequiredAcks.NONE) {
             budget.release(request.getRecords().size());
         } else {
@@ -134,18 +134,18 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
             budget.release(size);
             released(size);
         };
-        ProduceIntake.Reply reply = answerTo(request, outcome -> release.run());
+        ProduceBatchDispatcher.Reply reply = replyFor(request, outcome -> release.run());
         partitionOf(request, reply).ifPresent(partition -> {
             if (acks(request) == RequiredAcks.ALL) {
                 acceptUnlessStalled(request, partition, release);
             } else {
-                handOver(request, partition, reply);
+                submit(request, partition, reply);
             }
         });
     }
 
     private void acceptUnlessStalled(ProduceBatch request, PartitionId partition, Runnable release) {
-        var pending = new StalledPartitions.PendingBatch(
+        var pending = new StalledPartitionTracker.PendingBatch(
                 partition, request.getRecords().size(), () -> {
                     release.run();
                     resume();
@@ -154,17 +154,17 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
             intake.refuseAsBusy(
                     partition,
                     "the partition commits nothing, and too many batches wait for it",
-                    answerTo(request, outcome -> release.run()));
+                    replyFor(request, outcome -> release.run()));
             return;
         }
-        handOver(request, partition, answerTo(request, outcome -> {
-            if (backlog.stalled().answered(pending, outcome)) {
+        submit(request, partition, replyFor(request, outcome -> {
+            if (backlog.stalled().complete(pending, outcome)) {
                 release.run();
             }
         }));
     }
 
-    private void handOver(ProduceBatch request, PartitionId partition, ProduceIntake.Reply reply) {
+    private void submit(ProduceBatch request, PartitionId partition, ProduceBatchDispatcher.Reply reply) {
         try {
             intake.accept(batchOf(request, partition), caller, reply);
         } catch (RuntimeException failed) {
@@ -174,8 +174,8 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         }
     }
 
-    private ProduceIntake.Batch batchOf(ProduceBatch request, PartitionId partition) {
-        ProduceIntake.Batch batch = new ProduceIntake.Batch(
+    private ProduceBatchDispatcher.Batch batchOf(ProduceBatch request, PartitionId partition) {
+        ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
                 partition,
                 WireBytes.take(request.getRecords()),
                 acks(request),
@@ -185,12 +185,12 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                 caller.flatMap(Caller::producerUser));
         return request.getTransactionalId().isEmpty()
                 ? batch
-                : batch.inTransaction(request.getTransactionalId(), TransactionFlow.V2);
+                : batch.inTransaction(request.getTransactionalId(), TransactionProtocolVersion.V2);
     }
 
     private void refuse(ProduceBatch request) {
-        ProduceIntake.Reply reply =
-                answerTo(request, outcome -> released(request.getRecords().size()));
+        ProduceBatchDispatcher.Reply reply =
+                replyFor(request, outcome -> released(request.getRecords().size()));
         partitionOf(request, reply)
                 .ifPresent(partition ->
                         intake.refuseAsBusy(partition, "too many producers are waiting on this broker", reply));
@@ -200,7 +200,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
      * Returns a batch's completion callback. It does not retain the request, so the records can be freed once they are
      * written.
      */
-    private ProduceIntake.Reply answerTo(ProduceBatch request, Consumer<ProduceOutcome> first) {
+    private ProduceBatchDispatcher.Reply replyFor(ProduceBatch request, Consumer<ProduceOutcome> first) {
         long correlationId = request.getCorrelationId();
         RequiredAcks acks = acks(request);
         return (outcome, appendTimeMs) -> {
@@ -210,7 +210,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     /** Returns the batch's partition. If the id is malformed, rejects the batch and returns empty. */
-    private static Optional<PartitionId> partitionOf(ProduceBatch request, ProduceIntake.Reply reply) {
+    private static Optional<PartitionId> partitionOf(ProduceBatch request, ProduceBatchDispatcher.Reply reply) {
         try {
             return Optional.of(new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition()));
         } catch (IllegalArgumentException malformed) {
@@ -228,7 +228,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     private static ProduceResult.Builder result(long correlationId, ErrorCode code, String message) {
-        return ProduceResult.newBuilder().setCorrelationId(correlationId).setFailure(Failures.of(code, message));
+        return ProduceResult.newBuilder().setCorrelationId(correlationId).setFailure(ProtoFailures.of(code, message));
     }
 
     private void completed(long correlationId, RequiredAcks acks, ProduceOutcome outcome, long appendTimeMs) {
@@ -250,10 +250,10 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
             case ProduceOutcome.Refused refused -> {
                 ProduceResult.Builder builder = ProduceResult.newBuilder()
                         .setCorrelationId(correlationId)
-                        .setFailure(Failures.of(refused.failure()))
+                        .setFailure(ProtoFailures.of(refused.failure()))
                         .setRefusedRecordCount(refused.records().size());
                 if (isAboutLeadership(refused.code())) {
-                    builder.setLeaderHint(facts.hint(refused.leader(), refused.leaderEpoch()));
+                    builder.setLeaderHint(cluster.hint(refused.leader(), refused.leaderEpoch()));
                 }
                 yield builder;
             }
@@ -280,7 +280,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
 
     private synchronized void finish(ProduceResult.Builder result) {
         collected.addResults(
-                result.setTakesFirstSequence(Feature.SEQUENCE_GAPS.isSupportedAt(facts.metadataVersion())));
+                result.setTakesFirstSequence(Feature.SEQUENCE_GAPS.isSupportedAt(cluster.metadataVersion())));
         ended();
     }
 

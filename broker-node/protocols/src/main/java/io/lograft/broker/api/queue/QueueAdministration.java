@@ -4,8 +4,8 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.queue.service.DeadLetterGuard;
-import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.MetadataCommand;
@@ -34,19 +34,22 @@ import java.util.concurrent.CompletableFuture;
  * Safe for use by several threads.
  */
 record QueueAdministration(
-        ShareGroups groups, QueueFacts facts, CommandSubmitter controller, DeadLetterGuard deadLetters) {
+        ShareGroupService groups,
+        QueueSettingsView settingsView,
+        CommandSubmitter controller,
+        DeadLetterTopicAuthorizer deadLetters) {
 
     /** Creates a queue. Its settings are stored first, so that no worker finds the queue without them. */
     CompletableFuture<CreateQueueResponse> create(Optional<Caller> caller, CreateQueueRequest request) {
-        String queue = LeaseMessages.queue(request.getQueue());
+        String queue = QueueServiceCodec.queue(request.getQueue());
         return groups.describe(queue).thenCompose(found -> {
             if (!(found instanceof GroupReply.Refused refused && refused.code() == ErrorCode.UNKNOWN_GROUP)) {
                 accepted(found);
                 return CompletableFuture.completedFuture(
                         CreateQueueResponse.newBuilder().setExisted(true).build());
             }
-            facts.checkPauses(request.getSettingsMap(), request.getTopicsList());
-            caller.filter(user -> user.gatekeeper().mode() != SecurityMode.OPEN)
+            settingsView.checkBackoffs(request.getSettingsMap(), request.getTopicsList());
+            caller.filter(user -> user.authorizer().mode() != SecurityMode.OPEN)
                     .ifPresent(user -> refuseInherited(queue, request));
             SortedMap<String, String> settings = new TreeMap<>(request.getDefaultSettingsMap());
             // A dead-letter topic that the group has already is checked and prepared like a new one.
@@ -54,7 +57,7 @@ record QueueAdministration(
             settings.putAll(request.getSettingsMap());
             return change(
                             caller,
-                            new DeadLetterGuard.Change(
+                            new DeadLetterTopicAuthorizer.Change(
                                     queue, settings, List.of(), request.getTopicsList(), request.getValidateOnly()))
                     .thenCompose(done -> request.getValidateOnly()
                             ? CompletableFuture.<GroupReply>completedFuture(GroupReply.Done.INSTANCE)
@@ -87,10 +90,10 @@ record QueueAdministration(
     CompletableFuture<AlterQueueResponse> alter(Optional<Caller> caller, AlterQueueRequest request) {
         return describe(request.getQueue())
                 .thenCompose(queue -> {
-                    facts.checkPauses(request.getSetMap(), queue.getTopicsList());
+                    settingsView.checkBackoffs(request.getSetMap(), queue.getTopicsList());
                     return change(
                             caller,
-                            new DeadLetterGuard.Change(
+                            new DeadLetterTopicAuthorizer.Change(
                                     request.getQueue(),
                                     request.getSetMap(),
                                     request.getRemoveList(),
@@ -100,7 +103,7 @@ record QueueAdministration(
                 .thenApply(done -> AlterQueueResponse.getDefaultInstance());
     }
 
-    private CompletableFuture<Void> change(Optional<Caller> caller, DeadLetterGuard.Change change) {
+    private CompletableFuture<Void> change(Optional<Caller> caller, DeadLetterTopicAuthorizer.Change change) {
         return deadLetters
                 .change(
                         caller,
@@ -119,23 +122,23 @@ record QueueAdministration(
     }
 
     CompletableFuture<DescribeQueueResponse> describe(String queue) {
-        return groups.describe(LeaseMessages.queue(queue)).thenCompose(reply -> {
+        return groups.describe(QueueServiceCodec.queue(queue)).thenCompose(reply -> {
             GroupOverview group = ((GroupReply.Described) accepted(reply)).description();
             return groups.queues().topics(queue).thenApply(topics -> {
                 check(topics.error(), topics.message());
-                ClusterImage image = facts.state().image();
+                ClusterImage image = settingsView.state().image();
                 return DescribeQueueResponse.newBuilder()
                         .setState(group.state())
                         .addAllMembers(group.members().stream()
-                                .map(LeaseMessages::member)
+                                .map(QueueServiceCodec::member)
                                 .toList())
                         .addAllTopics(topics.topics().stream().sorted().toList())
-                        .putAllSettings(facts.settings(image, queue))
+                        .putAllSettings(settingsView.settings(image, queue))
                         .setMetadataIndex(image.index())
-                        .setCoordinator(facts.state().self().value())
-                        .setRedrives(QueueRedrives.isServedIn(image))
+                        .setCoordinator(settingsView.state().self().value())
+                        .setRedrives(QueueRedriveHandler.isServedIn(image))
                         .setPreparesDeadLetterTopic(true)
-                        .putAllDeadLetterTopicNeeds(deadLetters.topics().shortcomings(queue, topics.topics()))
+                        .putAllDeadLetterTopicNeeds(deadLetters.topics().requiredChanges(queue, topics.topics()))
                         .build();
             });
         });
@@ -143,7 +146,7 @@ record QueueAdministration(
 
     /** Deletes a queue and its settings, so that a new queue with the same name does not inherit them. */
     CompletableFuture<DeleteQueueResponse> delete(String queue) {
-        return groups.delete(LeaseMessages.queue(queue))
+        return groups.delete(QueueServiceCodec.queue(queue))
                 .thenApply(QueueAdministration::accepted)
                 .thenCompose(deleted -> submit(new MetadataCommand.AlterSettings(
                         SettingsOwner.group(queue),
@@ -154,7 +157,7 @@ record QueueAdministration(
     }
 
     private Map<String, String> ownSettings(String queue) {
-        return facts.state().image().settings(SettingsOwner.group(queue));
+        return settingsView.state().image().settings(SettingsOwner.group(queue));
     }
 
     private CompletableFuture<Void> submit(MetadataCommand command) {

@@ -7,16 +7,16 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.MemberIdentity;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueReport;
-import io.lograft.broker.queue.WorkerKind;
-import io.lograft.broker.queue.service.DeadLetterGuard;
-import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.QueueWorker;
-import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AlterQueueRequest;
 import io.lograft.proto.v1.AlterQueueResponse;
@@ -58,35 +58,36 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     private static final int JOINS = 0;
     private static final int LEAVES = -1;
 
-    private final ShareGroups groups;
-    private final QueueCoordination queues;
-    private final QueueFacts facts;
+    private final ShareGroupService groups;
+    private final QueueOperations queues;
+    private final QueueSettingsView settingsView;
     private final QueueAdministration administration;
-    private final QueueRedrives redrives;
+    private final QueueRedriveHandler redrives;
     private final EventLoopGroup loops;
     private final AtomicInteger sessionCount = new AtomicInteger();
 
     /** Creates the service. Worker sessions are assigned to the loops round-robin. */
     public QueueServiceApi(
-            ShareGroups groups,
-            QueueFacts facts,
+            ShareGroupService groups,
+            QueueSettingsView settingsView,
             CommandSubmitter controller,
-            DeadLetterGuard deadLetters,
-            QueueRedrives redrives,
+            DeadLetterTopicAuthorizer deadLetters,
+            QueueRedriveHandler redrives,
             EventLoopGroup loops) {
         this.groups = groups;
         this.queues = groups.queues();
-        this.facts = facts;
-        this.administration = new QueueAdministration(groups, facts, controller, deadLetters);
+        this.settingsView = settingsView;
+        this.administration = new QueueAdministration(groups, settingsView, controller, deadLetters);
         this.redrives = redrives;
         this.loops = loops;
     }
 
     @Override
     public StreamObserver<LeaseRecordsRequest> leaseRecords(StreamObserver<LeaseRecordsResponse> responses) {
-        return new LeaseSession(queues, facts, loops.loopFor(sessionCount.getAndIncrement()), (ServerCallStreamObserver<
-                        LeaseRecordsResponse>)
-                responses);
+        return new QueueLeaseSession(
+                queues, settingsView, loops.loopFor(sessionCount.getAndIncrement()), (ServerCallStreamObserver<
+                                LeaseRecordsResponse>)
+                        responses);
     }
 
     /**
@@ -95,13 +96,13 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
      */
     @Override
     public void settleRecords(SettleRecordsRequest request, StreamObserver<SettleRecordsResponse> client) {
-        Responder.serve(client, () -> {
+        GrpcUnaryResponder.serve(client, () -> {
             QueueWorker worker = queues.open(
-                    LeaseMessages.queue(request.getQueue()),
-                    LeaseMessages.member(request.getMember()),
-                    WorkerKind.NATIVE,
+                    QueueServiceCodec.queue(request.getQueue()),
+                    QueueServiceCodec.member(request.getMember()),
+                    QueueWorkerKind.NATIVE,
                     QueueWorker.Listener.NONE);
-            return LeaseSession.settle(worker, request.getSettlements())
+            return QueueLeaseSession.settle(worker, request.getSettlements())
                     .thenApply(settled -> SettleRecordsResponse.newBuilder()
                             .setSettled(settled)
                             .build());
@@ -110,19 +111,21 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void queueHeartbeat(QueueHeartbeatRequest request, StreamObserver<QueueHeartbeatResponse> client) {
-        String host = Callers.current().map(caller -> caller.identity().host()).orElse("");
-        Responder.serve(client, () -> {
-            LeaseMessages.checkCount("topics", request.getTopicsCount(), PARTITIONS_MAX);
+        String host = GrpcCallerContext.current()
+                .map(caller -> caller.identity().host())
+                .orElse("");
+        GrpcUnaryResponder.serve(client, () -> {
+            QueueServiceCodec.checkCount("topics", request.getTopicsCount(), PARTITIONS_MAX);
             if (request.getClientId().length() > CLIENT_ID_CHARS_MAX) {
                 throw new IllegalArgumentException("client_id has more than " + CLIENT_ID_CHARS_MAX + " characters");
             }
             return groups.heartbeat(
-                            LeaseMessages.queue(request.getQueue()),
+                            QueueServiceCodec.queue(request.getQueue()),
                             new MemberIdentity(
-                                    LeaseMessages.member(request.getMember()), "", request.getClientId(), host),
+                                    QueueServiceCodec.member(request.getMember()), "", request.getClientId(), host),
                             request.getLeave() ? LEAVES : JOINS,
                             Optional.of(List.copyOf(request.getTopicsList())),
-                            WorkerKind.NATIVE)
+                            QueueWorkerKind.NATIVE)
                     .thenApply(reply -> QueueHeartbeatResponse.newBuilder()
                             .setIntervalMs(
                                     QueueAdministration.accepted(reply) instanceof GroupReply.Assigned assigned
@@ -134,44 +137,44 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void createQueue(CreateQueueRequest request, StreamObserver<CreateQueueResponse> client) {
-        Responder.serve(client, () -> administration.create(Callers.current(), request));
+        GrpcUnaryResponder.serve(client, () -> administration.create(GrpcCallerContext.current(), request));
     }
 
     @Override
     public void alterQueue(AlterQueueRequest request, StreamObserver<AlterQueueResponse> client) {
-        Responder.serve(client, () -> administration.alter(Callers.current(), request));
+        GrpcUnaryResponder.serve(client, () -> administration.alter(GrpcCallerContext.current(), request));
     }
 
     @Override
     public void describeQueue(DescribeQueueRequest request, StreamObserver<DescribeQueueResponse> client) {
-        Responder.serve(client, () -> administration.describe(request.getQueue()));
+        GrpcUnaryResponder.serve(client, () -> administration.describe(request.getQueue()));
     }
 
     @Override
     public void deleteQueue(DeleteQueueRequest request, StreamObserver<DeleteQueueResponse> client) {
-        Responder.serve(client, () -> administration.delete(request.getQueue()));
+        GrpcUnaryResponder.serve(client, () -> administration.delete(request.getQueue()));
     }
 
     @Override
     public void redriveQueue(RedriveQueueRequest request, StreamObserver<RedriveQueueResponse> client) {
-        Optional<Caller> caller = Callers.current();
-        Responder.serve(
+        Optional<Caller> caller = GrpcCallerContext.current();
+        GrpcUnaryResponder.serve(
                 client,
                 () -> administration
                         .describe(request.getQueue())
                         .thenCompose(queue -> redrives.redrive(
-                                caller, request, queue, facts.state().image())));
+                                caller, request, queue, settingsView.state().image())));
     }
 
     @Override
     public void commandQueue(CommandQueueRequest request, StreamObserver<CommandQueueResponse> client) {
-        Responder.serve(client, () -> {
-            String queue = LeaseMessages.queue(request.getQueue());
-            LeaseMessages.checkCount("partitions", request.getPartitionsCount(), PARTITIONS_MAX);
-            facts.checkKnows(request.getMetadataIndex());
-            QueueCommand command = LeaseMessages.command(request);
+        GrpcUnaryResponder.serve(client, () -> {
+            String queue = QueueServiceCodec.queue(request.getQueue());
+            QueueServiceCodec.checkCount("partitions", request.getPartitionsCount(), PARTITIONS_MAX);
+            settingsView.requireMetadataIndex(request.getMetadataIndex());
+            QueueAdminCommand command = QueueServiceCodec.command(request);
             List<PartitionId> partitions = request.getPartitionsList().stream()
-                    .map(LeaseMessages::partition)
+                    .map(QueueServiceCodec::partition)
                     .toList();
             return reports(partitions.stream().map(partition -> queues.command(queue, partition, command)))
                     .thenApply(reports -> CommandQueueResponse.newBuilder()
@@ -182,17 +185,17 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void resetQueue(ResetQueueRequest request, StreamObserver<ResetQueueResponse> client) {
-        Responder.serve(client, () -> {
-            String queue = LeaseMessages.queue(request.getQueue());
-            LeaseMessages.checkCount("positions", request.getPositionsCount(), PARTITIONS_MAX);
-            List<Map.Entry<PartitionId, QueueCommand>> resets = new ArrayList<>();
+        GrpcUnaryResponder.serve(client, () -> {
+            String queue = QueueServiceCodec.queue(request.getQueue());
+            QueueServiceCodec.checkCount("positions", request.getPositionsCount(), PARTITIONS_MAX);
+            List<Map.Entry<PartitionId, QueueAdminCommand>> resets = new ArrayList<>();
             for (ResetQueueRequest.Position position : request.getPositionsList()) {
                 if (position.getOffset() < 0) {
                     throw new IllegalArgumentException("offset " + position.getOffset() + " is negative");
                 }
                 resets.add(Map.entry(
-                        LeaseMessages.partition(position.getPartition()),
-                        new QueueCommand.Reset(position.getOffset())));
+                        QueueServiceCodec.partition(position.getPartition()),
+                        new QueueAdminCommand.Reset(position.getOffset())));
             }
             Supplier<CompletableFuture<List<QueuePartitionReport>>> change =
                     () -> reports(resets.stream().map(one -> queues.command(queue, one.getKey(), one.getValue())));
@@ -210,8 +213,8 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     }
 
     private static CompletableFuture<List<QueuePartitionReport>> reports(
-            Stream<CompletableFuture<QueueReport>> commands) {
-        return Futures.all(
-                commands.map(report -> report.thenApply(LeaseMessages::report)).toList());
+            Stream<CompletableFuture<QueueAdminResult>> commands) {
+        return Futures.all(commands.map(report -> report.thenApply(QueueServiceCodec::report))
+                .toList());
     }
 }

@@ -1,10 +1,10 @@
 package io.lograft.broker.api.quorum;
 
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.quorum.QuorumView;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -44,7 +44,7 @@ public final class QuorumAdmin {
         /**
          * Returns the voter, or empty if the broker is down, does not respond, or has no such directory. Never fails.
          */
-        CompletableFuture<Optional<Voter>> ask(BrokerId broker);
+        CompletableFuture<Optional<Voter>> query(BrokerId broker);
     }
 
     private final QuorumReader reader;
@@ -60,10 +60,10 @@ public final class QuorumAdmin {
     /** Answers with the leader's view of the quorum, or else with this broker's. */
     public void describe(DescribeQuorumRequest request, StreamObserver<DescribeQuorumResponse> client) {
         CompletableFuture<Optional<QuorumView>> described =
-                request.getOwnViewOnly() ? CompletableFuture.completedFuture(reader.ownView()) : reader.describe();
-        Responder.answerLater(client, described.thenCompose(view -> {
+                request.getOwnViewOnly() ? CompletableFuture.completedFuture(reader.localView()) : reader.describe();
+        GrpcUnaryResponder.respondLater(client, described.thenCompose(view -> {
             DescribeQuorumResponse plain = QuorumMessages.toProto(view.orElseThrow(
-                    () -> new RefusedException(ErrorCode.CONTROLLER_UNAVAILABLE, reader.whyUnknown())));
+                    () -> new RequestFailedException(ErrorCode.CONTROLLER_UNAVAILABLE, reader.whyUnknown())));
             // A broker that requests the leader's view checks the unresponsive voters itself.
             return request.getOwnViewOnly() ? CompletableFuture.completedFuture(plain) : withCauses(plain);
         }));
@@ -89,7 +89,7 @@ public final class QuorumAdmin {
             return CompletableFuture.completedFuture(voter);
         }
         return identities
-                .ask(new BrokerId(voter.getBrokerId()))
+                .query(new BrokerId(voter.getBrokerId()))
                 .thenApply(now -> voter.toBuilder()
                         .setHasNewDirectory(now.isPresent() && !now.get().hasDirectory(voter.getDirectoryId()))
                         .build());
@@ -130,7 +130,7 @@ public final class QuorumAdmin {
             int timeoutMs,
             StreamObserver<ChangeQuorumResponse> client) {
         if (brokerId < 0 || timeoutMs < 0 || timeoutMs > CHANGE_MS_MAX) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.INVALID_REQUEST,
                     "broker_id " + brokerId + " and timeout_ms " + timeoutMs + ": the id must not be negative, and the"
@@ -144,7 +144,7 @@ public final class QuorumAdmin {
                         client.onError(GrpcErrors.exception(error.code(), error.message(), error.details()));
                         return;
                     }
-                    Responder.answer(
+                    GrpcUnaryResponder.respond(
                             client,
                             ChangeQuorumResponse.newBuilder()
                                     .setLeaderId(answer.getControllerId())

@@ -68,10 +68,10 @@ public final class QuorumMessages {
     }
 
     /** Returns a call that fetches another broker's local view of the quorum. */
-    public static QuorumReader.LeaderCall over(PeerCalls peers) {
+    public static QuorumReader.LeaderCall leaderCall(PeerCalls peers) {
         DescribeQuorumRequest request =
                 DescribeQuorumRequest.newBuilder().setOwnViewOnly(true).build();
-        return leader -> peers.ask(leader, AdminServiceGrpc.getDescribeQuorumMethod(), request, LEADER_MS_MAX)
+        return leader -> peers.call(leader, AdminServiceGrpc.getDescribeQuorumMethod(), request, LEADER_MS_MAX)
                 .thenApply(QuorumMessages::fromProto);
     }
 }

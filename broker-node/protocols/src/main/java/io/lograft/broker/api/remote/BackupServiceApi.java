@@ -1,15 +1,15 @@
 package io.lograft.broker.api.remote;
 
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.remote.backup.LedParts;
-import io.lograft.broker.remote.backup.RestorePoints;
-import io.lograft.broker.remote.backup.RestorePoints.PointOutcome;
+import io.lograft.broker.remote.backup.RestorePointQueryHandler;
+import io.lograft.broker.remote.backup.RestorePointWriter;
+import io.lograft.broker.remote.backup.RestorePointWriter.PointOutcome;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.point.PointDraft;
-import io.lograft.broker.remote.point.PointObstacle;
+import io.lograft.broker.remote.point.RestorePointBlockedReason;
+import io.lograft.broker.remote.point.RestorePointBuilder;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -33,12 +33,13 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
     private static final long TIMEOUT_MS_MAX = 3_600_000;
 
     private final BrokerId self;
-    private final LedParts parts;
-    private final Optional<RestorePoints> points;
+    private final RestorePointQueryHandler parts;
+    private final Optional<RestorePointWriter> points;
     private final PeerCalls peers;
 
     /** {@code points} is empty if this broker has no store. */
-    public BackupServiceApi(BrokerId self, LedParts parts, Optional<RestorePoints> points, PeerCalls peers) {
+    public BackupServiceApi(
+            BrokerId self, RestorePointQueryHandler parts, Optional<RestorePointWriter> points, PeerCalls peers) {
         this.self = self;
         this.parts = parts;
         this.points = points;
@@ -47,13 +48,15 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
 
     @Override
     public void readPointParts(ReadPointPartsRequest request, StreamObserver<ReadPointPartsResponse> client) {
-        Responder.serve(
-                client, () -> parts.answer(PointPeers.questions(request)).thenApply(PointPeers::response));
+        GrpcUnaryResponder.serve(
+                client,
+                () -> parts.handle(RestorePointPeerClient.decodeQueries(request))
+                        .thenApply(RestorePointPeerClient::response));
     }
 
     @Override
     public void takeRestorePoint(TakeRestorePointRequest request, StreamObserver<TakeRestorePointResponse> client) {
-        Responder.serve(client, () -> take(request));
+        GrpcUnaryResponder.serve(client, () -> take(request));
     }
 
     private CompletableFuture<TakeRestorePointResponse> take(TakeRestorePointRequest request) {
@@ -72,11 +75,11 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
                             + ", and this cluster has " + image.metadataVersion() + "; run: lograft metadata upgrade");
         }
         if (!writer.equals(self) && !request.getIsForwarded()) {
-            return peers.ask(
+            return peers.call(
                     writer,
                     BackupServiceGrpc.getTakeRestorePointMethod(),
                     request.toBuilder().setIsForwarded(true).build(),
-                    timeoutMs + PeerCalls.ANSWER_MS_MAX);
+                    timeoutMs + PeerCalls.DEFAULT_TIMEOUT_MS);
         }
         return points.orElseThrow(() -> GrpcErrors.exception(
                         ErrorCode.INVALID_CONFIG,
@@ -89,13 +92,15 @@ public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplB
         TakeRestorePointResponse.Builder response = TakeRestorePointResponse.newBuilder();
         switch (outcome) {
             case PointOutcome.Declined(Failure failure) -> throw GrpcErrors.exception(failure);
-            case PointOutcome.Late(PointObstacle obstacle) -> response.setObstacle(obstacle.text());
+            case PointOutcome.Late(RestorePointBlockedReason obstacle) -> response.setObstacle(obstacle.text());
             case PointOutcome.Saved(RestorePoint point, long timeMs) ->
                 response.setTimeMs(timeMs)
-                        .setGroupCount(SavedOffset.byGroup(point.groups()).size())
-                        .setQueueCount(SavedOffset.byGroup(point.queues()).size())
+                        .setGroupCount(
+                                BackedUpGroupOffset.byGroup(point.groups()).size())
+                        .setQueueCount(
+                                BackedUpGroupOffset.byGroup(point.queues()).size())
                         .addAllTopicsWithoutUploads(parts.image().get().topics().stream()
-                                .filter(topic -> !topic.internal() && !PointDraft.uploads(topic))
+                                .filter(topic -> !topic.internal() && !RestorePointBuilder.uploads(topic))
                                 .map(TopicImage::name)
                                 .sorted()
                                 .toList());

@@ -2,15 +2,15 @@ package io.lograft.broker.api.remote;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.concurrent.BoundedTasks;
+import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
 import io.lograft.broker.remote.inspect.BucketVerifier;
-import io.lograft.broker.remote.inspect.StoreCheck;
-import io.lograft.broker.remote.inspect.StoreProbe;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.inspect.ObjectStoreAccessCheck;
+import io.lograft.broker.remote.inspect.ObjectStoreProbe;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -44,32 +44,35 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
 
     private static final int CHECKS_MAX = 4;
     private static final int PROBES_MAX = 16;
-    private static final long PROBE_MS_MAX = StoreProbe.STEP_MS_MAX + 2_000;
+    private static final long PROBE_MS_MAX = ObjectStoreProbe.STEP_MS_MAX + 2_000;
     private static final long FORWARD_MS_MAX = 240_000;
 
     private interface Work<R> {
-        R run() throws StoreException;
+        R run() throws ObjectStoreException;
     }
 
-    private final StorageDescriptions descriptions;
+    private final RemoteStorageStatusCollector descriptions;
     private final ClusterState state;
     private final PeerCalls peers;
-    private final StoreProbe probe;
+    private final ObjectStoreProbe probe;
     private final BucketVerifier verifier;
-    private final BoundedTasks checks;
-    private final BoundedTasks probes;
-    private final BoundedTasks verifications;
+    private final BoundedVirtualThreadExecutor checks;
+    private final BoundedVirtualThreadExecutor probes;
+    private final BoundedVirtualThreadExecutor verifications;
 
     public RemoteStorageServiceApi(
-            StorageDescriptions descriptions, StoreProbe probe, BucketVerifier verifier, Consumer<Throwable> fatal) {
+            RemoteStorageStatusCollector descriptions,
+            ObjectStoreProbe probe,
+            BucketVerifier verifier,
+            Consumer<Throwable> fatal) {
         this.descriptions = descriptions;
         this.state = descriptions.state();
         this.peers = descriptions.peers();
         this.probe = probe;
         this.verifier = verifier;
-        checks = new BoundedTasks("storage-check", CHECKS_MAX, fatal);
-        probes = new BoundedTasks("storage-probe", PROBES_MAX, fatal);
-        verifications = new BoundedTasks("storage-verify", VERIFICATIONS_MAX, fatal);
+        checks = new BoundedVirtualThreadExecutor("storage-check", CHECKS_MAX, fatal);
+        probes = new BoundedVirtualThreadExecutor("storage-probe", PROBES_MAX, fatal);
+        verifications = new BoundedVirtualThreadExecutor("storage-verify", VERIFICATIONS_MAX, fatal);
     }
 
     @Override
@@ -81,7 +84,7 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
                 || image.remote().deletedTopics().values().stream()
                         .anyMatch(deleted -> deleted.topic().name().equals(name));
         if (isKnown || request.getOwnStateOnly()) {
-            Responder.answerLater(client, descriptions.describe(request));
+            GrpcUnaryResponder.respondLater(client, descriptions.describe(request));
         } else {
             client.onError(unknownTopic(name));
         }
@@ -89,9 +92,10 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
 
     @Override
     public void checkStorage(CheckStorageRequest request, StreamObserver<CheckStorageResponse> client) {
-        Responder.answerLater(client, onThread(checks, () -> {
+        GrpcUnaryResponder.respondLater(client, onThread(checks, () -> {
             ClusterImage image = joinedImage();
-            StoreCheck check = new StoreCheck(ThreadLocalRandom.current().nextLong(), this::probeAt);
+            ObjectStoreAccessCheck check =
+                    new ObjectStoreAccessCheck(ThreadLocalRandom.current().nextLong(), this::probeAt);
             return CheckStorageResponse.newBuilder()
                     .addAllBrokers(check.run(liveBrokers(image)))
                     .addAllDownBrokers(image.replicaBrokers().stream()
@@ -111,13 +115,13 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
 
     private CompletableFuture<ProbeStorageResponse> probeAt(BrokerId broker, ProbeStorageRequest request) {
         return broker.equals(state.self())
-                ? onThread(probes, () -> probe.take(joinedImage().clusterId(), request))
-                : peers.ask(broker, RemoteStorageServiceGrpc.getProbeStorageMethod(), request, PROBE_MS_MAX);
+                ? onThread(probes, () -> probe.runStep(joinedImage().clusterId(), request))
+                : peers.call(broker, RemoteStorageServiceGrpc.getProbeStorageMethod(), request, PROBE_MS_MAX);
     }
 
     @Override
     public void probeStorage(ProbeStorageRequest request, StreamObserver<ProbeStorageResponse> client) {
-        Responder.answerLater(client, probeAt(state.self(), request));
+        GrpcUnaryResponder.respondLater(client, probeAt(state.self(), request));
     }
 
     /** A node that is only a controller needs no store, and lets a broker do the work. */
@@ -125,15 +129,15 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
     public void verifyStorage(VerifyStorageRequest request, StreamObserver<VerifyStorageResponse> client) {
         ClusterImage image = state.image();
         Optional<BrokerId> other = liveBrokers(image).stream().findFirst();
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
                 image.isControllerOnly(state.self()) && other.isPresent()
-                        ? peers.ask(
+                        ? peers.call(
                                 other.get(), RemoteStorageServiceGrpc.getVerifyStorageMethod(), request, FORWARD_MS_MAX)
                         : onThread(verifications, () -> verify(request)));
     }
 
-    private VerifyStorageResponse verify(VerifyStorageRequest request) throws StoreException {
+    private VerifyStorageResponse verify(VerifyStorageRequest request) throws ObjectStoreException {
         int idBytes = request.getCursor().getTopicId().size();
         if ((idBytes != 0 && idBytes != TopicId.SIZE_BYTES)
                 || request.getCursor().getPartition() < 0) {
@@ -158,15 +162,16 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
 
     private static StatusRuntimeException unknownTopic(String name) {
         return GrpcErrors.exception(
-                ErrorCode.UNKNOWN_TOPIC, "no topic has the name '" + TopicRules.abbreviate(name) + "'");
+                ErrorCode.UNKNOWN_TOPIC,
+                "no topic has the name '" + TopicNameAndConfigValidator.abbreviate(name) + "'");
     }
 
-    private <R> CompletableFuture<R> onThread(BoundedTasks threads, Work<R> work) {
+    private <R> CompletableFuture<R> onThread(BoundedVirtualThreadExecutor threads, Work<R> work) {
         CompletableFuture<R> response = new CompletableFuture<>();
         boolean isTaken = threads.tryExecute(() -> {
             try {
                 response.complete(work.run());
-            } catch (StoreException unavailable) {
+            } catch (ObjectStoreException unavailable) {
                 response.completeExceptionally(
                         GrpcErrors.exception(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, unavailable.getMessage()));
             } catch (StatusRuntimeException refused) {

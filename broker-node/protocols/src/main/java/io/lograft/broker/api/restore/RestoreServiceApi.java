@@ -5,17 +5,17 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.BlockedUser;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.RestoreFailures;
 import io.lograft.broker.remote.restore.TopicRestore;
-import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.service.AccessChangeService;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.FindDeletedTopicRequest;
@@ -42,12 +42,12 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
 
     private final TopicRestore topics;
     private final ClusterRestore cluster;
-    private final AccessChanges access;
+    private final AccessChangeService access;
     private final CommandSubmitter deletions;
-    private final Semaphore places = new Semaphore(CALLS_MAX);
+    private final Semaphore slots = new Semaphore(CALLS_MAX);
 
     public RestoreServiceApi(
-            TopicRestore topics, ClusterRestore cluster, AccessChanges access, CommandSubmitter deletions) {
+            TopicRestore topics, ClusterRestore cluster, AccessChangeService access, CommandSubmitter deletions) {
         this.topics = topics;
         this.cluster = cluster;
         this.access = access;
@@ -81,7 +81,7 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
     private <R> void serveById(
             StreamObserver<R> client, ByteString id, Function<Optional<TopicId>, CompletableFuture<R>> work) {
         if (!id.isEmpty() && id.size() != TopicId.SIZE_BYTES) {
-            Responder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes, not " + id.size());
+            GrpcUnaryResponder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes, not " + id.size());
             return;
         }
         serve(client, () -> work.apply(id.isEmpty() ? Optional.empty() : Optional.of(WireBytes.topicId(id))));
@@ -90,7 +90,7 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
     @Override
     public void restoreCluster(RestoreClusterRequest request, StreamObserver<RestoreClusterResponse> client) {
         Optional<Caller> checked =
-                Callers.current().filter(caller -> caller.gatekeeper().mode() != SecurityMode.OPEN);
+                GrpcCallerContext.current().filter(caller -> caller.authorizer().mode() != SecurityMode.OPEN);
         serve(
                 client,
                 () -> cluster.run(request, entries -> put(checked, entries))
@@ -106,7 +106,7 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
      * Stores the restored users and ACLs, except an entry that would block the caller. An open cluster stores them too,
      * or its backups would lose them.
      */
-    private CompletableFuture<CommandReply> put(Optional<Caller> checked, List<AccessEntry> entries) {
+    private CompletableFuture<MetadataCommandReply> put(Optional<Caller> checked, List<AccessEntry> entries) {
         if (checked.isEmpty()) {
             return access.controller().submit(new MetadataCommand.AlterAccess(entries, List.of()));
         }
@@ -118,15 +118,15 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
     }
 
     private <R> void serve(StreamObserver<R> client, Supplier<CompletableFuture<R>> work) {
-        if (!places.tryAcquire()) {
-            Responder.refuse(client, ErrorCode.BUSY, CALLS_MAX + " restores are waiting at this broker");
+        if (!slots.tryAcquire()) {
+            GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, CALLS_MAX + " restores are waiting at this broker");
             return;
         }
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
-                work.get().whenComplete((response, failure) -> places.release()),
+                work.get().whenComplete((response, failure) -> slots.release()),
                 failure -> RestoreFailures.of(failure)
-                        .map(RefusedException::refusal)
-                        .orElseGet(() -> Responder.unforeseen(failure)));
+                        .map(RequestFailedException::refusal)
+                        .orElseGet(() -> GrpcUnaryResponder.unexpected(failure)));
     }
 }

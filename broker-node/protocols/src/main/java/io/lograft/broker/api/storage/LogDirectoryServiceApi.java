@@ -2,11 +2,11 @@ package io.lograft.broker.api.storage;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.Failures;
-import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -28,13 +28,13 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
     private static final long RELAY_MS_MAX = 10_000;
 
     private final BrokerId self;
-    private final DirectoryOperations own;
+    private final LogDirectoryOperations local;
     private final PeerCalls peers;
 
     /** Creates a service that serves requests about this broker, and forwards the others. */
-    public LogDirectoryServiceApi(BrokerId self, DirectoryOperations own, PeerCalls peers) {
+    public LogDirectoryServiceApi(BrokerId self, LogDirectoryOperations local, PeerCalls peers) {
         this.self = self;
-        this.own = own;
+        this.local = local;
         this.peers = peers;
     }
 
@@ -42,9 +42,9 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
     public void describeLogDirectories(
             DescribeLogDirectoriesRequest request, StreamObserver<DescribeLogDirectoriesResponse> client) {
         if (request.getBrokerId() == self.value()) {
-            Responder.answerLater(
+            GrpcUnaryResponder.respondLater(
                     client,
-                    own.directories().thenApply(this::response),
+                    local.directories().thenApply(this::response),
                     failure -> unavailable("its log directories", failure));
         } else {
             relay(request.getBrokerId(), LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod(), request, client);
@@ -58,17 +58,18 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
             return;
         }
         if (request.getTopic().isEmpty() || request.getPartition() < 0) {
-            Responder.refuse(
+            GrpcUnaryResponder.refuse(
                     client,
                     ErrorCode.INVALID_REQUEST,
                     "topic '" + request.getTopic() + "' and partition " + request.getPartition() + " name no replica");
             return;
         }
         TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
-        Responder.answerLater(
+        GrpcUnaryResponder.respondLater(
                 client,
-                own.move(partition, request.getDirectory())
-                        .thenApply(reply -> Responder.unlessRefused(reply, MoveReplicaResponse.getDefaultInstance())),
+                local.move(partition, request.getDirectory())
+                        .thenApply(reply ->
+                                GrpcUnaryResponder.unlessRefused(reply, MoveReplicaResponse.getDefaultInstance())),
                 failure -> unavailable("the move of " + partition, failure));
     }
 
@@ -82,13 +83,13 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         if (id < 0) {
             client.onError(PeerCalls.unknown(id));
         } else {
-            Responder.answerLater(client, peers.ask(new BrokerId(id), method, request, RELAY_MS_MAX));
+            GrpcUnaryResponder.respondLater(client, peers.call(new BrokerId(id), method, request, RELAY_MS_MAX));
         }
     }
 
-    private DescribeLogDirectoriesResponse response(List<DirectoryOperations.Directory> directories) {
+    private DescribeLogDirectoriesResponse response(List<LogDirectoryOperations.Directory> directories) {
         DescribeLogDirectoriesResponse.Builder response = DescribeLogDirectoriesResponse.newBuilder();
-        for (DirectoryOperations.Directory directory : directories) {
+        for (LogDirectoryOperations.Directory directory : directories) {
             response.addDirectories(LogDirectory.newBuilder()
                     .setPath(directory.path())
                     .setDirectoryId(directory.id())
@@ -98,11 +99,11 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
                     .setUsableBytes(directory.usableBytes())
                     .setTotalBytes(directory.totalBytes()));
         }
-        own.moves().forEach(move -> response.addMoves(move(move)));
+        local.moves().forEach(move -> response.addMoves(move(move)));
         return response.build();
     }
 
-    private static ReplicaMove.Builder move(DirectoryOperations.Move move) {
+    private static ReplicaMove.Builder move(LogDirectoryOperations.Move move) {
         ReplicaMove.Builder message = ReplicaMove.newBuilder()
                 .setTopic(move.partition().topic())
                 .setPartition(move.partition().partition())
@@ -111,12 +112,12 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
                 .setState(state(move.state()))
                 .setCopiedBytes(move.copiedBytes())
                 .setTotalBytes(move.totalBytes());
-        Optional<CommandReply> failure = move.failure();
-        failure.ifPresent(reply -> message.setFailure(Failures.of(reply)));
+        Optional<MetadataCommandReply> failure = move.failure();
+        failure.ifPresent(reply -> message.setFailure(ProtoFailures.of(reply)));
         return message;
     }
 
-    private static LogDirectoryState state(DirectoryOperations.State state) {
+    private static LogDirectoryState state(LogDirectoryOperations.State state) {
         return switch (state) {
             case ONLINE -> LogDirectoryState.LOG_DIRECTORY_STATE_ONLINE;
             case FULL -> LogDirectoryState.LOG_DIRECTORY_STATE_FULL;
@@ -124,7 +125,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         };
     }
 
-    private static ReplicaMoveState state(DirectoryOperations.MoveState state) {
+    private static ReplicaMoveState state(LogDirectoryOperations.MoveState state) {
         return switch (state) {
             case WAITING -> ReplicaMoveState.REPLICA_MOVE_STATE_WAITING;
             case COPYING -> ReplicaMoveState.REPLICA_MOVE_STATE_COPYING;

@@ -1,10 +1,10 @@
 package io.lograft.broker.api.transaction;
 
-import io.lograft.broker.api.group.GroupRequests;
-import io.lograft.broker.participant.Participant;
+import io.lograft.broker.api.group.GroupRequestDecoder;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionOverview;
-import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AddToTransactionRequest;
@@ -42,23 +42,25 @@ final class TransactionMessages {
                 .build();
     }
 
-    static List<Participant> participants(AddToTransactionRequest request) {
+    static List<TransactionParticipant> participants(AddToTransactionRequest request) {
         if (request.getGroupIdsCount() > GROUPS_MAX) {
             throw new IllegalArgumentException(
                     request.getGroupIdsCount() + " groups in one request, at most " + GROUPS_MAX + " are allowed");
         }
-        List<Participant> participants = new ArrayList<>();
-        GroupRequests.partitions(request.getPartitionsList()).stream()
+        List<TransactionParticipant> participants = new ArrayList<>();
+        GroupRequestDecoder.partitions(request.getPartitionsList()).stream()
                 .sorted()
-                .forEach(partition -> participants.add(new Participant.Partition(partition)));
-        request.getGroupIdsList().stream().distinct().forEach(group -> participants.add(new Participant.Group(group)));
+                .forEach(partition -> participants.add(new TransactionParticipant.Partition(partition)));
+        request.getGroupIdsList().stream()
+                .distinct()
+                .forEach(group -> participants.add(new TransactionParticipant.Group(group)));
         if (participants.isEmpty()) {
             throw new IllegalArgumentException("neither partitions nor groups to add");
         }
         return participants;
     }
 
-    static TransactionStatus status(TransactionOverview transaction, BrokerId coordinator) {
+    static TransactionStatus status(TransactionalIdOverview transaction, BrokerId coordinator) {
         TransactionStatus.Builder status = TransactionStatus.newBuilder()
                 .setHandle(handle(transaction.transactionalId(), transaction.producer()))
                 .setState(transaction.state().label())
@@ -67,16 +69,16 @@ final class TransactionMessages {
                 .setUpdatedAtMs(transaction.updatedAtMs())
                 .setCoordinatorId(coordinator.value());
         List<PartitionId> partitions = new ArrayList<>();
-        for (Participant participant : transaction.participants()) {
+        for (TransactionParticipant participant : transaction.participants()) {
             switch (participant) {
-                case Participant.Partition(PartitionId id) -> partitions.add(id);
-                case Participant.Group(String groupId) -> status.addGroupIds(groupId);
+                case TransactionParticipant.Partition(PartitionId id) -> partitions.add(id);
+                case TransactionParticipant.Group(String groupId) -> status.addGroupIds(groupId);
             }
         }
         return status.addAllPartitions(WirePartitions.messages(partitions)).build();
     }
 
-    static PartitionOpenTransaction open(TransactionCoordination.OpenInPartition open, long wallMs) {
+    static PartitionOpenTransaction open(TransactionCoordinatorService.OpenInPartition open, long wallMs) {
         return PartitionOpenTransaction.newBuilder()
                 .setHandle(handle(open.transactionalId().orElse(""), open.producerEpoch()))
                 .setFirstOffset(open.firstOffset())

@@ -4,20 +4,20 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.api.ClusterFacts;
-import io.lograft.broker.api.group.GroupRequests;
-import io.lograft.broker.api.group.GroupResponses;
+import io.lograft.broker.api.BrokerClusterView;
+import io.lograft.broker.api.group.GroupRequestDecoder;
+import io.lograft.broker.api.group.GroupResponseEncoder;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.participant.Participant;
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.LocalReplicas;
-import io.lograft.broker.transaction.TransactionSearch;
-import io.lograft.broker.transaction.service.TransactionCoordination;
-import io.lograft.broker.transport.Callers;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.transaction.TransactionListFilter;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -54,17 +54,20 @@ import java.util.function.Supplier;
 
 /** Serves the gRPC {@code TransactionService} to transactional producers and operators. Thread-safe. */
 public final class TransactionServiceApi extends TransactionServiceGrpc.TransactionServiceImplBase {
-    private final TransactionCoordination transactions;
-    private final LocalReplicas replicas;
+    private final TransactionCoordinatorService transactions;
+    private final LocalReplicaDescriber replicas;
     private final ClusterState state;
-    private final ClusterFacts facts;
+    private final BrokerClusterView cluster;
 
     public TransactionServiceApi(
-            TransactionCoordination transactions, LocalReplicas replicas, ClusterState state, ClusterFacts facts) {
+            TransactionCoordinatorService transactions,
+            LocalReplicaDescriber replicas,
+            ClusterState state,
+            BrokerClusterView cluster) {
         this.transactions = transactions;
         this.replicas = replicas;
         this.state = state;
-        this.facts = facts;
+        this.cluster = cluster;
     }
 
     @Override
@@ -74,7 +77,7 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                 client,
                 () -> transactions.find(request.getTransactionalId()),
                 coordinator -> FindTransactionCoordinatorResponse.newBuilder()
-                        .setCoordinator(facts.coordinatorAt(coordinator))
+                        .setCoordinator(cluster.coordinatorAt(coordinator))
                         .build());
     }
 
@@ -104,9 +107,9 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                 reply -> AddToTransactionResponse.getDefaultInstance());
     }
 
-    private List<Participant> existing(List<Participant> participants) {
-        for (Participant participant : participants) {
-            if (participant instanceof Participant.Partition(PartitionId id)
+    private List<TransactionParticipant> existing(List<TransactionParticipant> participants) {
+        for (TransactionParticipant participant : participants) {
+            if (participant instanceof TransactionParticipant.Partition(PartitionId id)
                     && state.image()
                             .topic(id.topic())
                             .filter(topic -> id.partition() < topic.partitions().size())
@@ -126,11 +129,12 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                 () -> transactions.commitOffsets(
                         handle.getTransactionalId(),
                         TransactionMessages.producer(handle),
-                        TransactionFlow.V2,
-                        GroupRequests.of(request.getCommit())),
+                        TransactionProtocolVersion.V2,
+                        GroupRequestDecoder.of(request.getCommit())),
                 reply -> CommitInTransactionResponse.newBuilder()
-                        .addAllResults(GroupResponses.committed(GroupRequests.of(request.getCommit()), reply)
-                                .getResultsList())
+                        .addAllResults(
+                                GroupResponseEncoder.committed(GroupRequestDecoder.of(request.getCommit()), reply)
+                                        .getResultsList())
                         .build());
     }
 
@@ -145,7 +149,7 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                         id,
                         TransactionMessages.producer(request.getHandle()),
                         outcome,
-                        TransactionFlow.V2,
+                        TransactionProtocolVersion.V2,
                         TransactionRequest.NO_CONNECTION),
                 reply -> EndTransactionResponse.newBuilder()
                         .setNext(granted(id, reply))
@@ -175,10 +179,10 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
 
     @Override
     public void listTransactions(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> client) {
-        Optional<Caller> caller = Callers.current();
+        Optional<Caller> caller = GrpcCallerContext.current();
         String user = caller.map(who -> who.identity().name()).orElse("");
         // Ids that the caller may not see must not count towards the limit of a listing.
-        TransactionSearch search = new TransactionSearch(
+        TransactionListFilter search = new TransactionListFilter(
                 request.getOpenOnly(),
                 Set.of(),
                 id -> caller.isEmpty()
@@ -223,7 +227,7 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
     private static <T, R> void serve(
             StreamObserver<R> client, Supplier<CompletableFuture<T>> work, Function<T, R> response) {
         // A listing fails while a coordinator loads its state, or a loop is overloaded.
-        Responder.serve(
+        GrpcUnaryResponder.serve(
                 client,
                 () -> work.get().thenApply(TransactionServiceApi::unlessRefused).thenApply(response),
                 failure ->

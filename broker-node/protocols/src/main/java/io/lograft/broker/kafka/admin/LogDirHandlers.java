@@ -1,12 +1,12 @@
 package io.lograft.broker.kafka.admin;
 
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.service.DirectoryOperations;
-import io.lograft.broker.service.DirectoryOperations.Directory;
-import io.lograft.broker.service.DirectoryOperations.Move;
-import io.lograft.broker.service.DirectoryOperations.MoveState;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.LogDirectoryOperations.Directory;
+import io.lograft.broker.service.LogDirectoryOperations.Move;
+import io.lograft.broker.service.LogDirectoryOperations.MoveState;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -40,15 +40,15 @@ import org.apache.kafka.common.protocol.Errors;
 public final class LogDirHandlers {
     private static final long LAG_UNKNOWN = -1;
 
-    private final KafkaCluster cluster;
-    private final DirectoryOperations directories;
+    private final KafkaMetadataView cluster;
+    private final LogDirectoryOperations directories;
 
-    public LogDirHandlers(KafkaCluster cluster, DirectoryOperations directories) {
+    public LogDirHandlers(KafkaMetadataView cluster, LogDirectoryOperations directories) {
         this.cluster = cluster;
         this.directories = directories;
     }
 
-    public void describe(Call call) {
+    public void describe(KafkaRequestContext call) {
         DescribeLogDirsRequestData request = call.request();
         Predicate<TopicPartition> isWanted = partition -> {
             DescribableLogDirTopic topic =
@@ -84,7 +84,7 @@ public final class LogDirHandlers {
                                 .setOffsetLag(LAG_UNKNOWN));
             }
         }
-        boolean isOffline = directory.state() == DirectoryOperations.State.OFFLINE;
+        boolean isOffline = directory.state() == LogDirectoryOperations.State.OFFLINE;
         return new DescribeLogDirsResult()
                 .setLogDir(directory.path())
                 .setErrorCode(isOffline ? Errors.KAFKA_STORAGE_ERROR.code() : 0)
@@ -105,7 +105,7 @@ public final class LogDirHandlers {
                 .setPartitionSize(bytes);
     }
 
-    public void move(Call call) {
+    public void move(KafkaRequestContext call) {
         AlterReplicaLogDirsRequestData request = call.request();
         call.answerWith(directories
                 .directories()
@@ -126,18 +126,18 @@ public final class LogDirHandlers {
                                         .setPartitionIndex(partition)
                                         .setErrorCode(error.code())))
                         .toList();
-                results.add(Call.all(
+                results.add(KafkaRequestContext.all(
                         moved,
                         partitions -> new AlterReplicaLogDirTopicResult()
                                 .setTopicName(topic.name())
                                 .setPartitions(partitions)));
             }
         }
-        return Call.all(results, topics -> new AlterReplicaLogDirsResponseData().setResults(topics));
+        return KafkaRequestContext.all(results, topics -> new AlterReplicaLogDirsResponseData().setResults(topics));
     }
 
     private CompletableFuture<Errors> move(String topic, int partition, String path, List<Directory> all) {
-        return answerWithoutMove(topic, partition, path, all)
+        return resultWithoutMove(topic, partition, path, all)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> directories
                         .move(new TopicPartition(topic, partition), path)
@@ -150,13 +150,13 @@ public final class LogDirHandlers {
      * Returns the result if no move is to be started. Kafka's tools repeat their requests, and retry until a
      * reassignment has brought the replica here.
      */
-    private Optional<Errors> answerWithoutMove(String topic, int partition, String path, List<Directory> all) {
+    private Optional<Errors> resultWithoutMove(String topic, int partition, String path, List<Directory> all) {
         Optional<Directory> target =
                 all.stream().filter(directory -> directory.path().equals(path)).findFirst();
         if (target.isEmpty()) {
             return Optional.of(Errors.LOG_DIR_NOT_FOUND);
         }
-        if (target.get().state() == DirectoryOperations.State.OFFLINE) {
+        if (target.get().state() == LogDirectoryOperations.State.OFFLINE) {
             return Optional.of(Errors.KAFKA_STORAGE_ERROR);
         }
         if (partition < 0

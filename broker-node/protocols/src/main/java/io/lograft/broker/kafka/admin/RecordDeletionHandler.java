@@ -1,11 +1,11 @@
 package io.lograft.broker.kafka.admin;
 
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.RequestHandler;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,33 +20,33 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTo
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Handles Kafka's DeleteRecords request for the partitions that this broker leads. */
-public final class RecordDeletionHandler implements RequestHandler {
-    private final KafkaCluster cluster;
-    private final LeaderDeletions deletions;
+public final class RecordDeletionHandler implements KafkaRequestHandler {
+    private final KafkaMetadataView cluster;
+    private final RecordDeletionService deletions;
     private final ProduceLimits limits;
 
-    public RecordDeletionHandler(KafkaCluster cluster, LeaderDeletions deletions, ProduceLimits limits) {
+    public RecordDeletionHandler(KafkaMetadataView cluster, RecordDeletionService deletions, ProduceLimits limits) {
         this.cluster = cluster;
         this.deletions = deletions;
         this.limits = limits;
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(KafkaRequestContext call) {
         DeleteRecordsRequestData request = call.request();
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
         List<CompletableFuture<Void>> open = new ArrayList<>();
         for (DeleteRecordsTopic topic : request.topics()) {
-            DeleteRecordsTopicResult answer = new DeleteRecordsTopicResult().setName(topic.name());
-            response.topics().add(answer);
-            for (DeleteRecordsPartition asked : topic.partitions()) {
+            DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic.name());
+            response.topics().add(result);
+            for (DeleteRecordsPartition requested : topic.partitions()) {
                 DeleteRecordsPartitionResult partition = new DeleteRecordsPartitionResult()
-                        .setPartitionIndex(asked.partitionIndex())
+                        .setPartitionIndex(requested.partitionIndex())
                         .setLowWatermark(-1);
-                answer.partitions().add(partition);
+                result.partitions().add(partition);
                 open.add(delete(
-                        cluster.partition(topic.name(), Uuid.ZERO_UUID, asked.partitionIndex()),
-                        asked.offset(),
+                        cluster.partition(topic.name(), Uuid.ZERO_UUID, requested.partitionIndex()),
+                        requested.offset(),
                         limits.timeoutMs(request.timeoutMs()),
                         partition));
             }
@@ -56,10 +56,10 @@ public final class RecordDeletionHandler implements RequestHandler {
     }
 
     private CompletableFuture<Void> delete(
-            PartitionId id, long before, long timeoutMs, DeleteRecordsPartitionResult answer) {
+            PartitionId id, long before, long timeoutMs, DeleteRecordsPartitionResult result) {
         return deletions
                 .delete(id, before, timeoutMs)
-                .thenAccept(outcome -> answer.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_RECORDS, outcome.code()))
+                .thenAccept(outcome -> result.setErrorCode(KafkaErrors.code(ApiKeys.DELETE_RECORDS, outcome.code()))
                         .setLowWatermark(outcome.logStartOffset()));
     }
 }

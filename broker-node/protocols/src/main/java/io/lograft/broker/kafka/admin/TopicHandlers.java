@@ -1,12 +1,12 @@
 package io.lograft.broker.kafka.admin;
 
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.mapping.DuplicateKeyFinder;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.mapping.Repeats;
-import io.lograft.broker.service.CommandBatch;
-import io.lograft.broker.service.TopicChanges;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.TopicCommandBatch;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -40,29 +40,32 @@ import org.apache.kafka.common.protocol.Errors;
 /** Handles Kafka's CreateTopics, CreatePartitions and DeleteTopics requests. */
 public final class TopicHandlers {
     /** The first version that names topics by id, too. */
-    private static final int DELETES_BY_ID = 6;
+    private static final int FIRST_VERSION_WITH_TOPIC_IDS = 6;
 
     private static final String NAMED_TWICE = "the request names the topic twice";
 
-    private final KafkaCluster cluster;
-    private final TopicChanges topicChanges;
-    private final RequestBatches batches;
-    private final ConfigDescriptions descriptions;
+    private final KafkaMetadataView cluster;
+    private final TopicAdminService topicChanges;
+    private final MetadataCommandBatchFactory batches;
+    private final DescribeConfigsHandler descriptions;
 
     public TopicHandlers(
-            KafkaCluster cluster, TopicChanges topicChanges, RequestBatches batches, ConfigDescriptions descriptions) {
+            KafkaMetadataView cluster,
+            TopicAdminService topicChanges,
+            MetadataCommandBatchFactory batches,
+            DescribeConfigsHandler descriptions) {
         this.cluster = cluster;
         this.topicChanges = topicChanges;
         this.batches = batches;
         this.descriptions = descriptions;
     }
 
-    public void create(Call call) {
+    public void create(KafkaRequestContext call) {
         CreateTopicsRequestData request = call.request();
-        Set<String> repeated = Repeats.in(request.topics(), CreatableTopic::name);
+        Set<String> repeated = DuplicateKeyFinder.in(request.topics(), CreatableTopic::name);
         List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
-        CommandBatch batch = batches.begin(request.timeoutMs());
-        TopicChanges changes = topicChanges.in(batch);
+        TopicCommandBatch batch = batches.begin(request.timeoutMs());
+        TopicAdminService changes = topicChanges.in(batch);
         for (CreatableTopic topic : request.topics()) {
             results.add(
                     repeated.contains(topic.name())
@@ -70,7 +73,7 @@ public final class TopicHandlers {
                             : create(changes, topic, request.validateOnly()));
         }
         batch.send();
-        call.answerWith(Call.all(results, all -> {
+        call.answerWith(KafkaRequestContext.all(results, all -> {
             CreateTopicsResponseData response = new CreateTopicsResponseData();
             all.forEach(result -> response.topics().add(result));
             return response;
@@ -78,7 +81,7 @@ public final class TopicHandlers {
     }
 
     private CompletableFuture<CreatableTopicResult> create(
-            TopicChanges changes, CreatableTopic topic, boolean validateOnly) {
+            TopicAdminService changes, CreatableTopic topic, boolean validateOnly) {
         Map<String, String> settings = settingsOf(topic);
         if (!topic.assignments().isEmpty()) {
             return createAt(changes, topic, settings, validateOnly);
@@ -93,7 +96,7 @@ public final class TopicHandlers {
     }
 
     private CompletableFuture<CreatableTopicResult> createAt(
-            TopicChanges changes, CreatableTopic topic, Map<String, String> settings, boolean validateOnly) {
+            TopicAdminService changes, CreatableTopic topic, Map<String, String> settings, boolean validateOnly) {
         SortedMap<Integer, List<Integer>> replicas = new TreeMap<>();
         topic.assignments().forEach(partition -> replicas.put(partition.partitionIndex(), partition.brokerIds()));
         boolean isWhole = replicas.firstKey() == 0 && replicas.lastKey() == replicas.size() - 1;
@@ -113,7 +116,7 @@ public final class TopicHandlers {
     }
 
     /** Returns Kafka's error code for a request with an explicit replica assignment. */
-    static short placementCode(CommandReply reply) {
+    static short placementCode(MetadataCommandReply reply) {
         return switch (reply.error()) {
             case INVALID_REQUEST, UNKNOWN_BROKER, INELIGIBLE_REPLICA -> Errors.INVALID_REPLICA_ASSIGNMENT.code();
             default -> KafkaErrors.code(ApiKeys.CREATE_TOPICS, reply.error());
@@ -121,24 +124,24 @@ public final class TopicHandlers {
     }
 
     /** Returns Kafka's error code for added partitions, whose replication factor follows from their assignment. */
-    private static short assignmentCode(CommandReply reply) {
+    private static short assignmentCode(MetadataCommandReply reply) {
         return reply.error() == ErrorCode.INVALID_REPLICATION_FACTOR
                 ? Errors.INVALID_REPLICA_ASSIGNMENT.code()
                 : placementCode(reply);
     }
 
     /** Maps Kafka's -1 for "default" to Lograft's 0. A requested 0 becomes -1, so that it is rejected as invalid. */
-    private static int orDefault(int asked) {
-        return asked == -1 ? 0 : asked == 0 ? -1 : asked;
+    private static int orDefault(int requested) {
+        return requested == -1 ? 0 : requested == 0 ? -1 : requested;
     }
 
-    private CreatableTopicResult created(CreatableTopic topic, CommandReply reply) {
+    private CreatableTopicResult created(CreatableTopic topic, MetadataCommandReply reply) {
         CreatableTopicResult result = new CreatableTopicResult()
                 .setName(topic.name())
                 .setErrorCode(KafkaErrors.code(ApiKeys.CREATE_TOPICS, reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
-        return reply.result() instanceof CommandReply.TopicOutcome outcome
-                ? result.setTopicId(KafkaCluster.uuid(outcome.id()))
+        return reply.result() instanceof MetadataCommandReply.TopicOutcome outcome
+                ? result.setTopicId(KafkaMetadataView.uuid(outcome.id()))
                         .setConfigs(settingsOf(topic, outcome))
                         .setNumPartitions(outcome.partitionCount())
                         .setReplicationFactor((short) outcome.replicationFactor())
@@ -154,12 +157,13 @@ public final class TopicHandlers {
         return settings;
     }
 
-    private List<CreatableTopicConfigs> settingsOf(CreatableTopic asked, CommandReply.TopicOutcome created) {
+    private List<CreatableTopicConfigs> settingsOf(
+            CreatableTopic requested, MetadataCommandReply.TopicOutcome created) {
         return cluster
                 .image()
                 .topic(created.id())
                 .map(descriptions::ofTopic)
-                .orElseGet(() -> descriptions.ofNewTopic(topicChanges.stored(settingsOf(asked))))
+                .orElseGet(() -> descriptions.ofNewTopic(topicChanges.stored(settingsOf(requested))))
                 .stream()
                 .map(setting -> new CreatableTopicConfigs()
                         .setName(setting.name())
@@ -175,30 +179,31 @@ public final class TopicHandlers {
                 .setErrorMessage(message);
     }
 
-    public void delete(Call call) {
+    public void delete(KafkaRequestContext call) {
         DeleteTopicsRequestData request = call.request();
-        List<DeleteTopicState> topics = call.version() >= DELETES_BY_ID
+        List<DeleteTopicState> topics = call.version() >= FIRST_VERSION_WITH_TOPIC_IDS
                 ? request.topics()
                 : request.topicNames().stream()
                         .map(name -> new DeleteTopicState().setName(name))
                         .toList();
-        CommandBatch batch = batches.begin(request.timeoutMs());
-        TopicChanges changes = topicChanges.in(batch);
+        TopicCommandBatch batch = batches.begin(request.timeoutMs());
+        TopicAdminService changes = topicChanges.in(batch);
         List<CompletableFuture<DeletableTopicResult>> results =
                 topics.stream().map(topic -> delete(changes, topic)).toList();
         batch.send();
-        call.answerWith(Call.all(results, all -> {
+        call.answerWith(KafkaRequestContext.all(results, all -> {
             DeleteTopicsResponseData response = new DeleteTopicsResponseData();
             all.forEach(result -> response.responses().add(result));
             return response;
         }));
     }
 
-    private CompletableFuture<DeletableTopicResult> delete(TopicChanges changes, DeleteTopicState topic) {
+    private CompletableFuture<DeletableTopicResult> delete(TopicAdminService changes, DeleteTopicState topic) {
         Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
         DeletableTopicResult result = new DeletableTopicResult()
                 .setName(known.map(TopicImage::name).orElse(topic.name()))
-                .setTopicId(known.map(found -> KafkaCluster.uuid(found.id())).orElse(topic.topicId()));
+                .setTopicId(
+                        known.map(found -> KafkaMetadataView.uuid(found.id())).orElse(topic.topicId()));
         if (known.isEmpty() && !Uuid.ZERO_UUID.equals(topic.topicId())) {
             return CompletableFuture.completedFuture(result.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
         }
@@ -208,12 +213,12 @@ public final class TopicHandlers {
                         .setErrorMessage(reply.isOk() ? null : reply.message()));
     }
 
-    public void addPartitions(Call call) {
+    public void addPartitions(KafkaRequestContext call) {
         CreatePartitionsRequestData request = call.request();
         List<CompletableFuture<CreatePartitionsTopicResult>> results = new ArrayList<>();
-        CommandBatch batch = batches.begin(request.timeoutMs());
-        TopicChanges changes = topicChanges.in(batch);
-        Set<String> repeated = Repeats.in(request.topics(), CreatePartitionsTopic::name);
+        TopicCommandBatch batch = batches.begin(request.timeoutMs());
+        TopicAdminService changes = topicChanges.in(batch);
+        Set<String> repeated = DuplicateKeyFinder.in(request.topics(), CreatePartitionsTopic::name);
         for (CreatePartitionsTopic topic : request.topics()) {
             if (repeated.contains(topic.name())) {
                 results.add(CompletableFuture.completedFuture(new CreatePartitionsTopicResult()
@@ -236,16 +241,17 @@ public final class TopicHandlers {
         } else {
             batch.send();
         }
-        call.answerWith(Call.all(results, all -> new CreatePartitionsResponseData().setResults(all)));
+        call.answerWith(KafkaRequestContext.all(results, all -> new CreatePartitionsResponseData().setResults(all)));
     }
 
-    private CompletableFuture<CommandReply> addPartitions(TopicChanges changes, CreatePartitionsTopic topic) {
+    private CompletableFuture<MetadataCommandReply> addPartitions(
+            TopicAdminService changes, CreatePartitionsTopic topic) {
         int now = cluster.image()
                 .topic(topic.name())
                 .map(known -> known.partitions().size())
                 .orElse(0);
         if (now > 0 && topic.count() <= now) {
-            return CompletableFuture.completedFuture(CommandReply.refused(
+            return CompletableFuture.completedFuture(MetadataCommandReply.refused(
                     ErrorCode.INVALID_PARTITION_COUNT,
                     "topic " + topic.name() + " has " + now + " partitions, and the new count must be higher"));
         }

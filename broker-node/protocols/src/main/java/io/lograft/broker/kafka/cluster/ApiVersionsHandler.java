@@ -1,9 +1,9 @@
 package io.lograft.broker.kafka.cluster;
 
-import io.lograft.broker.kafka.connection.AddressedVersionsRequest;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.RequestHandler;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.ApiVersionsV5Request;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.metadata.command.Feature;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles Kafka's ApiVersions request, which lists the supported requests, their versions, and the feature levels. */
-public final class ApiVersionsHandler implements RequestHandler {
+public final class ApiVersionsHandler implements KafkaRequestHandler {
     /**
      * Tools take the level of {@code metadata.version} for the broker's release, and choose their requests by it. Level
      * 25 is Kafka 4.0: it has KIP-848 groups and no streams groups, and tools know its number. It has nothing to do with
@@ -33,7 +33,7 @@ public final class ApiVersionsHandler implements RequestHandler {
     private static final short SHARE_VERSION = 1;
 
     /** Announced only once the cluster can store transactions. */
-    private static final Set<ApiKeys> OF_TRANSACTIONS = Set.of(
+    private static final Set<ApiKeys> TRANSACTION_APIS = Set.of(
             ApiKeys.ADD_PARTITIONS_TO_TXN,
             ApiKeys.ADD_OFFSETS_TO_TXN,
             ApiKeys.TXN_OFFSET_COMMIT,
@@ -41,25 +41,25 @@ public final class ApiVersionsHandler implements RequestHandler {
             ApiKeys.DESCRIBE_TRANSACTIONS,
             ApiKeys.WRITE_TXN_MARKERS);
 
-    private final KafkaCluster cluster;
+    private final KafkaMetadataView cluster;
     private final Set<ApiKeys> served;
     private final BooleanSupplier hasTransactions;
 
-    public ApiVersionsHandler(KafkaCluster cluster, Set<ApiKeys> served, BooleanSupplier hasTransactions) {
+    public ApiVersionsHandler(KafkaMetadataView cluster, Set<ApiKeys> served, BooleanSupplier hasTransactions) {
         this.hasTransactions = hasTransactions;
         this.cluster = cluster;
         this.served = served;
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(KafkaRequestContext call) {
         ApiVersionsResponseData response = new ApiVersionsResponseData();
-        if (call.request() instanceof AddressedVersionsRequest request
-                && request.isForAnotherThan(cluster.image().clusterId(), cluster.self())) {
+        if (call.request() instanceof ApiVersionsV5Request request
+                && request.isMisrouted(cluster.image().clusterId(), cluster.self())) {
             call.answer(response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
             return;
         }
-        if (!call.isUnderstood()) {
+        if (!call.isParsed()) {
             // The client retries with a version from this response.
             response.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         }
@@ -68,7 +68,7 @@ public final class ApiVersionsHandler implements RequestHandler {
         response.setFinalizedFeaturesEpoch(cluster.image().metadataVersion());
         boolean isTransactional = hasTransactions.getAsBoolean();
         for (ApiKeys api : served) {
-            if (!isTransactional && OF_TRANSACTIONS.contains(api)) {
+            if (!isTransactional && TRANSACTION_APIS.contains(api)) {
                 continue;
             }
             api.toApiVersionForApiResponse(false, ApiMessageType.ListenerType.BROKER)
@@ -78,7 +78,7 @@ public final class ApiVersionsHandler implements RequestHandler {
                                     .setMinVersion(range.minVersion())
                                     .setMaxVersion(range.maxVersion())));
         }
-        response.apiKeys().find(ApiKeys.API_VERSIONS.id).setMaxVersion(AddressedVersionsRequest.VERSION);
+        response.apiKeys().find(ApiKeys.API_VERSIONS.id).setMaxVersion(ApiVersionsV5Request.VERSION);
         FEATURES.forEach((name, level) -> addFeature(response, name, level));
         if (isTransactional) {
             addFeature(response, "transaction.version", TRANSACTION_VERSION);

@@ -2,12 +2,12 @@ package io.lograft.broker.kafka.cluster;
 
 import io.lograft.access.Operation;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.kafka.admin.TopicCreation;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.RequestHandler;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.admin.AutoTopicCreator;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.security.RequestRules;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
@@ -29,17 +29,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles Kafka's Metadata request, which returns the brokers, topics and partition leaders. */
-public final class MetadataHandler implements RequestHandler {
-    private final KafkaCluster cluster;
-    private final TopicCreation creation;
+public final class MetadataHandler implements KafkaRequestHandler {
+    private final KafkaMetadataView cluster;
+    private final AutoTopicCreator creation;
 
-    public MetadataHandler(KafkaCluster cluster, TopicCreation creation) {
+    public MetadataHandler(KafkaMetadataView cluster, AutoTopicCreator creation) {
         this.cluster = cluster;
         this.creation = creation;
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(KafkaRequestContext call) {
         MetadataRequestData request = call.request();
         MetadataResponseData response =
                 new MetadataResponseData().setClusterId(cluster.image().clusterId());
@@ -64,9 +64,12 @@ public final class MetadataHandler implements RequestHandler {
                     .forEach(topic -> response.topics().add(described(topic, brokers.keySet())));
         } else {
             Set<Object> answered = new HashSet<>();
-            for (MetadataRequestTopic asked : request.topics()) {
-                if (answered.add(asked.name() == null || asked.name().isEmpty() ? asked.topicId() : asked.name())) {
-                    response.topics().add(answer(call.caller(), asked, brokers.keySet()));
+            for (MetadataRequestTopic requested : request.topics()) {
+                if (answered.add(
+                        requested.name() == null || requested.name().isEmpty()
+                                ? requested.topicId()
+                                : requested.name())) {
+                    response.topics().add(topicResponse(call.caller(), requested, brokers.keySet()));
                 }
             }
             if (request.allowAutoTopicCreation()) {
@@ -81,23 +84,25 @@ public final class MetadataHandler implements RequestHandler {
                 .filter(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                 .toList();
         if (!unknown.isEmpty()) {
-            Map<String, Errors> errors = creation.createUnasked(
+            Map<String, Errors> errors = creation.autoCreate(
                     caller, unknown.stream().map(MetadataResponseTopic::name).toList());
             unknown.forEach(topic -> topic.setErrorCode(errors.get(topic.name()).code()));
         }
     }
 
-    private MetadataResponseTopic answer(Caller caller, MetadataRequestTopic asked, Set<BrokerId> reachable) {
-        Optional<Failure> refusal = RequestRules.ofTopic(caller, Operation.DESCRIBE, asked.name(), asked.topicId());
-        Optional<TopicImage> topic = cluster.topic(asked.name(), asked.topicId());
+    private MetadataResponseTopic topicResponse(
+            Caller caller, MetadataRequestTopic requested, Set<BrokerId> reachable) {
+        Optional<Failure> refusal = KafkaRequestAuthorizer.authorizeTopic(
+                caller, Operation.DESCRIBE, requested.name(), requested.topicId());
+        Optional<TopicImage> topic = cluster.topic(requested.name(), requested.topicId());
         if (topic.isPresent() && refusal.isEmpty()) {
             return described(topic.get(), reachable);
         }
         // Java's clients send an empty name with an id, others none.
-        boolean isById = asked.name() == null
-                || (asked.name().isEmpty() && !asked.topicId().equals(Uuid.ZERO_UUID));
+        boolean isById = requested.name() == null
+                || (requested.name().isEmpty() && !requested.topicId().equals(Uuid.ZERO_UUID));
         MetadataResponseTopic unknown =
-                new MetadataResponseTopic().setName(asked.name()).setTopicId(asked.topicId());
+                new MetadataResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
         if (refusal.isPresent()) {
             return unknown.setErrorCode(
                     KafkaErrors.code(ApiKeys.METADATA, refusal.get().code(), isById));
@@ -111,7 +116,7 @@ public final class MetadataHandler implements RequestHandler {
     static MetadataResponseTopic described(TopicImage topic, Set<BrokerId> reachable) {
         MetadataResponseTopic described = new MetadataResponseTopic()
                 .setName(topic.name())
-                .setTopicId(KafkaCluster.uuid(topic.id()))
+                .setTopicId(KafkaMetadataView.uuid(topic.id()))
                 .setIsInternal(topic.internal());
         List<MetadataResponsePartition> partitions =
                 new ArrayList<>(topic.partitions().size());

@@ -1,9 +1,9 @@
 package io.lograft.broker.kafka.connection;
 
 import io.lograft.access.Quota;
-import io.lograft.broker.access.QuotaHold;
+import io.lograft.broker.access.RequestQuotaThrottle;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.model.FutureErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by: the connection's network loop.
  */
-public final class KafkaConnection extends ChannelInboundHandlerAdapter implements Call.Connection {
+public final class KafkaConnection extends ChannelInboundHandlerAdapter implements KafkaRequestContext.Connection {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
     private static final int CALLS_MAX = 256;
     private static final int CALL_BYTES_MAX = 8 << 20;
@@ -42,18 +42,18 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private static final AtomicLong ACCEPTED = new AtomicLong();
 
     private final long number = ACCEPTED.incrementAndGet();
-    private final RequestHandler handler;
-    private final FrameMemory.Frames memory;
-    private final FrameDecoder decoder;
+    private final KafkaRequestHandler handler;
+    private final KafkaRequestMemoryPool.Frames memory;
+    private final KafkaFrameDecoder decoder;
     private final int listener;
-    private final SignIn signIn;
-    private final KafkaUsage usage;
-    private final ArrayDeque<Call> calls = new ArrayDeque<>();
+    private final KafkaAuthenticator authenticator;
+    private final KafkaRequestMetrics usage;
+    private final ArrayDeque<KafkaRequestContext> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
-    private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
+    private final IncrementalFetchSession fetchSession = new IncrementalFetchSession(SESSION_PARTITIONS_MAX);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private ChannelHandlerContext context;
-    private final QuotaHold quotaHold = new QuotaHold(
+    private final RequestQuotaThrottle throttle = new RequestQuotaThrottle(
             (delayMs, task) -> context.executor().schedule(task, delayMs, TimeUnit.MILLISECONDS),
             () -> context.channel().isActive(),
             this::resume);
@@ -67,13 +67,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /** The preparation of the next request to start. Null until that request is due. */
     private CompletableFuture<Void> preparation;
 
-    private ProduceIntake intake;
+    private ProduceBatchDispatcher intake;
     private EventLoop fetchLoop;
 
     KafkaConnection(
-            RequestHandler handler, FrameMemory.Frames memory, FrameDecoder decoder, int listener, SignIn signIn) {
-        this.signIn = signIn;
-        this.usage = new KafkaUsage(signIn);
+            KafkaRequestHandler handler,
+            KafkaRequestMemoryPool.Frames memory,
+            KafkaFrameDecoder decoder,
+            int listener,
+            KafkaAuthenticator authenticator) {
+        this.authenticator = authenticator;
+        this.usage = new KafkaRequestMetrics(authenticator);
         this.handler = handler;
         this.memory = memory;
         this.decoder = decoder;
@@ -88,7 +92,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /** Closes the meters. A connection that is proxied to the gRPC port is counted there. */
     @Override
     public void handlerRemoved(ChannelHandlerContext removed) {
-        signIn.meters().close();
+        authenticator.meters().close();
     }
 
     @Override
@@ -103,7 +107,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public String clientHost() {
-        return signIn.host();
+        return authenticator.host();
     }
 
     @Override
@@ -117,17 +121,18 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     @Override
-    public SignIn signIn() {
-        return signIn;
+    public KafkaAuthenticator authenticator() {
+        return authenticator;
     }
 
     /** Returns whether a request that needs authentication is in progress. */
     boolean isServing() {
-        return begun > 0 && !SignIn.REQUESTS.contains(calls.getFirst().api());
+        return begun > 0
+                && !KafkaAuthenticator.REQUESTS.contains(calls.getFirst().api());
     }
 
     @Override
-    public ProduceIntake produceIntake(Supplier<ProduceIntake> first) {
+    public ProduceBatchDispatcher produceIntake(Supplier<ProduceBatchDispatcher> first) {
         if (intake == null) {
             intake = first.get();
         }
@@ -143,7 +148,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     @Override
-    public IncrementalFetch fetchSession() {
+    public IncrementalFetchSession fetchSession() {
         return fetchSession;
     }
 
@@ -163,17 +168,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     public void channelRead(ChannelHandlerContext reading, Object frame) {
         ByteBuffer bytes = (ByteBuffer) frame;
         int frameBytes = bytes.remaining();
-        if (signIn.isBareMessage(bytes)) {
+        if (authenticator.isRawSasl(bytes)) {
             if (frameBytes > 0) {
                 memory.release(frameBytes);
             }
             // The last message of Kerberos has no answer, so the client's first request follows it at once.
             decoder.mute(true);
-            signIn.authenticate(bytes).thenRunAsync(() -> decoder.mute(false), reading.executor());
+            authenticator.authenticate(bytes).thenRunAsync(() -> decoder.mute(false), reading.executor());
             return;
         }
         try {
-            calls.addLast(Call.read(bytes, this));
+            calls.addLast(KafkaRequestContext.read(bytes, this));
         } catch (UnreadableRequestException unreadable) {
             memory.release(frameBytes);
             exceptionCaught(reading, unreadable);
@@ -181,13 +186,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
         callBytes += frameBytes;
         usage.arrived(calls.getLast());
-        holdBackOrRead();
+        updateBackpressure();
         begin();
     }
 
-    private void holdBackOrRead() {
-        decoder.holdBack(
-                isPaused || calls.size() >= (signIn.isAwaited() ? 1 : CALLS_MAX) || callBytes >= CALL_BYTES_MAX);
+    private void updateBackpressure() {
+        decoder.holdBack(isPaused
+                || calls.size() >= (authenticator.needsAuthentication() ? 1 : CALLS_MAX)
+                || callBytes >= CALL_BYTES_MAX);
     }
 
     private void begin() {
@@ -196,14 +202,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
         isBeginning = true;
         try {
-            for (Call next = nextToBegin();
+            for (KafkaRequestContext next = nextToBegin();
                     next != null && isPrepared(next) && !pausesFor(next);
                     next = nextToBegin()) {
                 begun++;
                 preparation = null;
                 handler.handle(next);
             }
-            hurryFetch();
+            expireBlockingFetch();
         } catch (RuntimeException failed) {
             exceptionCaught(context, failed);
         } finally {
@@ -215,17 +221,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
      * Ends the wait of a fetch that blocks a request of another type. A second fetch does not end it: a client that
      * always pipelines two would spin, and Kafka's own tests expect a closing consumer to wait.
      */
-    private void hurryFetch() {
+    private void expireBlockingFetch() {
         if (begun > 0 && isFetch(calls.getFirst()) && !calls.stream().allMatch(KafkaConnection::isFetch)) {
-            calls.getFirst().inTheWay().complete(null);
+            calls.getFirst().blockingOthers().complete(null);
         }
     }
 
-    private static boolean isFetch(Call call) {
+    private static boolean isFetch(KafkaRequestContext call) {
         return call.api() == ApiKeys.FETCH || call.api() == ApiKeys.SHARE_FETCH;
     }
 
-    private boolean isPrepared(Call call) {
+    private boolean isPrepared(KafkaRequestContext call) {
         if (preparation == null) {
             preparation = handler.prepare(call);
             if (!preparation.isDone()) {
@@ -236,14 +242,16 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     /** True while the call has to wait for its quota. */
-    private boolean pausesFor(Call call) {
-        Quota.Kind kind = RequestCosts.kind(call.api());
-        if (isPaused || SignIn.REQUESTS.contains(call.api()) || !quotaHold.isHeldBack(call.caller(), kind)) {
+    private boolean pausesFor(KafkaRequestContext call) {
+        Quota.Kind kind = KafkaQuotaCharger.kind(call.api());
+        if (isPaused
+                || KafkaAuthenticator.REQUESTS.contains(call.api())
+                || !throttle.isThrottled(call.caller(), kind)) {
             return isPaused;
         }
-        isPaused = quotaHold.waits(call.caller(), kind, (int) callBytes + decoder.unfinishedBytes());
+        isPaused = throttle.tryReserveMemory(call.caller(), kind, (int) callBytes + decoder.unfinishedBytes());
         if (isPaused) {
-            holdBackOrRead();
+            updateBackpressure();
         } else {
             // The request is served at once and the connection is muted instead, as Kafka always does.
             decoder.mute(true);
@@ -252,26 +260,26 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     private void resume() {
-        quotaHold.releaseRoom();
+        throttle.releaseMemory();
         isPaused = false;
-        if (quotaHold.isOnCredit() && (quotaHold.settle() || !context.channel().isActive())) {
+        if (throttle.isOnCredit() && (throttle.settle() || !context.channel().isActive())) {
             decoder.mute(false);
         }
         begin();
-        holdBackOrRead();
+        updateBackpressure();
     }
 
     /** Returns the next request that may start, or null. */
-    private Call nextToBegin() {
+    private KafkaRequestContext nextToBegin() {
         if (begun == calls.size() || !context.channel().isWritable()) {
             return null;
         }
-        Iterator<Call> inOrder = calls.iterator();
+        Iterator<KafkaRequestContext> inOrder = calls.iterator();
         boolean isOverlapping = true;
         for (int i = 0; i < begun; i++) {
             isOverlapping &= inOrder.next().api() == ApiKeys.PRODUCE;
         }
-        Call next = inOrder.next();
+        KafkaRequestContext next = inOrder.next();
         return begun == 0 || (isOverlapping && next.api() == ApiKeys.PRODUCE) ? next : null;
     }
 
@@ -285,21 +293,21 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private void write() {
         isWriteQueued.set(false);
         try {
-            writeAnswers();
+            writeResponses();
         } catch (RuntimeException failed) {
             exceptionCaught(context, failed);
         }
     }
 
-    private void writeAnswers() {
+    private void writeResponses() {
         boolean hasWritten = false;
         while (!calls.isEmpty() && calls.peekFirst().isReady()) {
-            Call call = calls.peekFirst();
+            KafkaRequestContext call = calls.peekFirst();
             if (call.answer() != null) {
                 hasWritten = true;
                 write(call);
             } else {
-                call.over().complete(null);
+                call.finished().complete(null);
             }
             usage.ended(call);
             // Removed only after the write, so that closing the connection cleans up a request whose response cannot be
@@ -312,23 +320,23 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         if (hasWritten) {
             context.flush();
         }
-        holdBackOrRead();
+        updateBackpressure();
         begin();
     }
 
-    private void write(Call call) {
-        boolean isUnderstood = call.isUnderstood();
-        List<ByteBuf> parts = AnswerWriter.write(
+    private void write(KafkaRequestContext call) {
+        boolean isUnderstood = call.isParsed();
+        List<ByteBuf> parts = KafkaResponseWriter.write(
                 context.alloc(),
                 call.correlationId(),
                 isUnderstood ? call.api().responseHeaderVersion(call.version()) : 0,
-                call.amendedAnswer(),
+                call.amendedResponse(),
                 isUnderstood ? call.version() : 0);
         usage.sent(call, parts);
         for (ByteBuf part : parts.subList(0, parts.size() - 1)) {
             context.write(part, context.voidPromise());
         }
-        CompletableFuture<Void> over = call.over();
+        CompletableFuture<Void> over = call.finished();
         context.write(parts.getLast())
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
                 .addListener(written -> over.complete(null));
@@ -358,25 +366,25 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             preparation.thenRunAsync(() -> channelInactive(inactive), context.executor());
             return;
         }
-        List<Call> unanswered = List.copyOf(calls);
-        List<Call> unbegun = unanswered.subList(begun, unanswered.size());
+        List<KafkaRequestContext> unanswered = List.copyOf(calls);
+        List<KafkaRequestContext> unbegun = unanswered.subList(begun, unanswered.size());
         calls.clear();
         begun = 0;
-        quotaHold.releaseRoom();
+        throttle.releaseMemory();
         try {
             unbegun.stream()
-                    .filter(call -> !call.isTransactional() && !RequestCosts.isUnpaidWrite(call))
+                    .filter(call -> !call.isTransactional() && !KafkaQuotaCharger.isThrottledWrite(call))
                     .filter(call -> call.api() != ApiKeys.FETCH)
                     .forEach(handler::handle);
         } catch (RuntimeException failed) {
             exceptionCaught(inactive, failed);
         }
         ended.complete(null);
-        for (Call call : unanswered) {
+        for (KafkaRequestContext call : unanswered) {
             memory.release(call.frameBytes());
-            call.over().complete(null);
+            call.finished().complete(null);
         }
-        signIn.meters().close();
+        authenticator.meters().close();
     }
 
     /** Closes the connection. Logs a warning or an error unless the connection merely broke. */

@@ -2,9 +2,9 @@ package io.lograft.broker.kafka.fetch;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.RequestHandler;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.read.PartitionReader;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * records may have to be read from disk. A connection stays on one loop, so such reads delay only the consumers that
  * share it.
  */
-public final class FetchHandler implements RequestHandler {
+public final class FetchHandler implements KafkaRequestHandler {
 
     /** The parts that all fetches share. */
     public record Environment(
-            KafkaCluster cluster, PartitionReader reader, FetchMemory memory, BrokerMetrics metrics) {}
+            KafkaMetadataView cluster, PartitionReader reader, FetchMemory memory, BrokerMetrics metrics) {}
 
     private final Environment environment;
     private final EventLoopGroup loops;
@@ -30,11 +30,11 @@ public final class FetchHandler implements RequestHandler {
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(KafkaRequestContext call) {
         EventLoop loop = call.connection().fetchLoop(() -> loops.loopFor(connections.getAndIncrement()));
         loop.execute(() -> {
             try {
-                new Fetch(environment, call, loop).begin();
+                new DelayedFetch(environment, call, loop).begin();
             } catch (RuntimeException failed) {
                 // A bad request must not stop the loop, which other clients share.
                 call.connection().fail(failed);

@@ -1,19 +1,19 @@
 package io.lograft.broker.kafka.group;
 
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat.Part;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
-import io.lograft.broker.group.service.GroupCoordination;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.RequestHandler;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.mapping.KafkaFields;
-import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -33,17 +33,17 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicP
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Handles Kafka's ConsumerGroupHeartbeat request, for groups whose partitions the coordinator assigns (KIP-848). */
-public final class ConsumerHeartbeatHandler implements RequestHandler {
-    private final KafkaCluster cluster;
-    private final GroupCoordination groups;
+public final class ConsumerHeartbeatHandler implements KafkaRequestHandler {
+    private final KafkaMetadataView cluster;
+    private final GroupCoordinatorService groups;
 
-    public ConsumerHeartbeatHandler(KafkaCluster cluster, GroupCoordination groups) {
+    public ConsumerHeartbeatHandler(KafkaMetadataView cluster, GroupCoordinatorService groups) {
         this.cluster = cluster;
         this.groups = groups;
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(KafkaRequestContext call) {
         ConsumerGroupHeartbeatRequestData request = call.request();
         if (request.memberId().isEmpty()) {
             // The first version lets the coordinator make the id.
@@ -54,20 +54,20 @@ public final class ConsumerHeartbeatHandler implements RequestHandler {
                 request.groupId(),
                 new MemberIdentity(
                         request.memberId(),
-                        KafkaFields.orEmpty(request.instanceId()),
+                        KafkaProtocolConstants.orEmpty(request.instanceId()),
                         call.clientId(),
                         call.connection().clientHost()),
                 request.memberEpoch(),
-                new Timeouts(sessionMs(request.groupId()), Math.max(0, request.rebalanceTimeoutMs())),
+                new GroupMemberTimeouts(sessionMs(request.groupId()), Math.max(0, request.rebalanceTimeoutMs())),
                 new Subscription(
-                        KafkaFields.orEmpty(request.serverAssignor()),
+                        KafkaProtocolConstants.orEmpty(request.serverAssignor()),
                         Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()),
                         pattern,
                         call.caller().readerOf(pattern)),
                 owned(request),
                 0,
                 unchanged(request));
-        call.answerWith(groups.handle(heartbeat, call.over()).thenApply(reply -> answer(request, reply)));
+        call.answerWith(groups.handle(heartbeat, call.finished()).thenApply(reply -> response(request, reply)));
     }
 
     private static Set<Part> unchanged(ConsumerGroupHeartbeatRequestData request) {
@@ -91,11 +91,11 @@ public final class ConsumerHeartbeatHandler implements RequestHandler {
         request.topicPartitions()
                 .forEach(topic -> topic.partitions()
                         .forEach(partition ->
-                                owned.add(new PartitionId(KafkaCluster.topicId(topic.topicId()), partition))));
+                                owned.add(new PartitionId(KafkaMetadataView.topicId(topic.topicId()), partition))));
         return owned;
     }
 
-    private ConsumerGroupHeartbeatResponseData answer(ConsumerGroupHeartbeatRequestData request, GroupReply reply) {
+    private ConsumerGroupHeartbeatResponseData response(ConsumerGroupHeartbeatRequestData request, GroupReply reply) {
         return switch (reply) {
             case GroupReply.Refused refused ->
                 new ConsumerGroupHeartbeatResponseData()
@@ -117,7 +117,8 @@ public final class ConsumerHeartbeatHandler implements RequestHandler {
     private static List<TopicPartitions> byTopic(Set<PartitionId> partitions) {
         Map<TopicId, TopicPartitions> topics = new TreeMap<>();
         for (PartitionId partition : new TreeSet<>(partitions)) {
-            topics.computeIfAbsent(partition.topic(), id -> new TopicPartitions().setTopicId(KafkaCluster.uuid(id)))
+            topics.computeIfAbsent(
+                            partition.topic(), id -> new TopicPartitions().setTopicId(KafkaMetadataView.uuid(id)))
                     .partitions()
                     .add(partition.partition());
         }
@@ -127,14 +128,14 @@ public final class ConsumerHeartbeatHandler implements RequestHandler {
     /** The group's own session timeout, or else the broker's. */
     private int sessionMs(String groupId) {
         GroupSettings settings = groups.settings();
-        return RuntimeSettings.ofGroup(cluster.image(), groupId, GroupSettingTable.CONSUMER_SESSION)
+        return DynamicSettings.ofGroup(cluster.image(), groupId, GroupSettingTable.CONSUMER_SESSION)
                 .map(ownMs -> Math.clamp(ownMs, settings.sessionMsMin(), settings.sessionMsMax()))
                 .orElse(settings.consumerSessionMs());
     }
 
     private int heartbeatIntervalMs(String groupId) {
-        int wantedMs = RuntimeSettings.ofGroup(cluster.image(), groupId, GroupSettingTable.CONSUMER_HEARTBEAT)
+        int wantedMs = DynamicSettings.ofGroup(cluster.image(), groupId, GroupSettingTable.CONSUMER_HEARTBEAT)
                 .orElse(groups.settings().consumerHeartbeatMs());
-        return Math.min(wantedMs, sessionMs(groupId) / Timeouts.HEARTBEATS_PER_SESSION);
+        return Math.min(wantedMs, sessionMs(groupId) / GroupMemberTimeouts.HEARTBEATS_PER_SESSION);
     }
 }

@@ -4,10 +4,10 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.service.GroupCoordination;
-import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Locale;
@@ -30,17 +30,17 @@ public final class GroupAdminHandlers {
     /**
      * The first version of DescribeGroups that returns an error for an unknown group. Earlier ones report it as Dead.
      */
-    private static final int KNOWS_UNKNOWN_GROUPS = 6;
+    private static final int FIRST_VERSION_WITH_NOT_FOUND = 6;
 
-    private final GroupCoordination groups;
-    private final ShareGroups shareGroups;
+    private final GroupCoordinatorService groups;
+    private final ShareGroupService shareGroups;
 
-    public GroupAdminHandlers(GroupCoordination groups, ShareGroups shareGroups) {
+    public GroupAdminHandlers(GroupCoordinatorService groups, ShareGroupService shareGroups) {
         this.groups = groups;
         this.shareGroups = shareGroups;
     }
 
-    public void list(Call call) {
+    public void list(KafkaRequestContext call) {
         ListGroupsRequestData request = call.request();
         groups.list().whenComplete((found, failure) -> {
             ListGroupsResponseData response = new ListGroupsResponseData();
@@ -49,7 +49,7 @@ public final class GroupAdminHandlers {
                 return;
             }
             for (GroupOverview each : found) {
-                GroupOverview group = asKafkaKnows(each);
+                GroupOverview group = toKafkaView(each);
                 if (isWanted(request.statesFilter(), group.state())
                         && isWanted(request.typesFilter(), group.kind().toString())) {
                     response.groups()
@@ -65,7 +65,7 @@ public final class GroupAdminHandlers {
     }
 
     /** Presents a group that has only committed offsets as a classic group, as Kafka does. */
-    static GroupOverview asKafkaKnows(GroupOverview group) {
+    static GroupOverview toKafkaView(GroupOverview group) {
         return group.hasOnlyOffsets()
                 ? new GroupOverview(group.groupId(), GroupKind.CLASSIC, group.state(), "", 0, "", List.of())
                 : group;
@@ -75,32 +75,36 @@ public final class GroupAdminHandlers {
         return filter.isEmpty() || filter.stream().anyMatch(word::equalsIgnoreCase);
     }
 
-    public void describe(Call call) {
+    public void describe(KafkaRequestContext call) {
         DescribeGroupsRequestData request = call.request();
         List<CompletableFuture<DescribedGroup>> described = request.groups().stream()
                 .distinct()
-                .map(group -> groups.handle(new GroupRequest.Describe(group), call.over())
-                        .thenApply(reply -> described(group, reply, call.version() >= KNOWS_UNKNOWN_GROUPS)))
+                .map(group -> groups.handle(new GroupRequest.Describe(group), call.finished())
+                        .thenApply(reply -> described(group, reply, call.version() >= FIRST_VERSION_WITH_NOT_FOUND)))
                 .toList();
-        call.answerWith(Call.all(described, all -> new DescribeGroupsResponseData().setGroups(all)));
+        call.answerWith(KafkaRequestContext.all(described, all -> new DescribeGroupsResponseData().setGroups(all)));
     }
 
     private static DescribedGroup described(String groupId, GroupReply reply, boolean canBeUnknown) {
-        DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
+        DescribedGroup groupResult = new DescribedGroup().setGroupId(groupId);
         if (!(reply instanceof GroupReply.Described found)
                 || found.description().kind() == GroupKind.SHARE) {
             short code = reply instanceof GroupReply.Refused
                     ? KafkaErrors.code(ApiKeys.DESCRIBE_GROUPS, reply)
                     : Errors.GROUP_ID_NOT_FOUND.code();
             boolean isUnknown = code == Errors.GROUP_ID_NOT_FOUND.code();
-            return answer.setGroupState(isUnknown ? "Dead" : "").setErrorCode(isUnknown && !canBeUnknown ? 0 : code);
+            return groupResult
+                    .setGroupState(isUnknown ? "Dead" : "")
+                    .setErrorCode(isUnknown && !canBeUnknown ? 0 : code);
         }
-        GroupOverview group = asKafkaKnows(found.description());
-        answer.setGroupState(group.state())
+        GroupOverview group = toKafkaView(found.description());
+        groupResult
+                .setGroupState(group.state())
                 .setProtocolType(group.protocolType())
                 .setProtocolData(group.protocolName());
         for (GroupOverview.Member member : group.members()) {
-            answer.members()
+            groupResult
+                    .members()
                     .add(new DescribedGroupMember()
                             .setMemberId(member.identity().memberId())
                             .setGroupInstanceId(
@@ -112,13 +116,13 @@ public final class GroupAdminHandlers {
                             .setMemberMetadata(member.metadata().toArray())
                             .setMemberAssignment(member.assignment().toArray()));
         }
-        return answer;
+        return groupResult;
     }
 
-    public void delete(Call call) {
+    public void delete(KafkaRequestContext call) {
         DeleteGroupsRequestData request = call.request();
         List<CompletableFuture<DeletableGroupResult>> deleted = request.groupsNames().stream()
-                .map(group -> groups.handle(new GroupRequest.Delete(group), call.over())
+                .map(group -> groups.handle(new GroupRequest.Delete(group), call.finished())
                         .thenCompose(reply -> isOfShareGroup(reply)
                                 ? shareGroups.delete(group)
                                 : CompletableFuture.completedFuture(reply))
@@ -126,7 +130,7 @@ public final class GroupAdminHandlers {
                                 .setGroupId(group)
                                 .setErrorCode(KafkaErrors.code(call.api(), reply))))
                 .toList();
-        call.answerWith(Call.all(deleted, all -> {
+        call.answerWith(KafkaRequestContext.all(deleted, all -> {
             DeleteGroupsResponseData response = new DeleteGroupsResponseData();
             all.forEach(result -> response.results().add(result));
             return response;

@@ -4,11 +4,11 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.service.GroupCoordination;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -44,70 +44,73 @@ import org.apache.kafka.common.protocol.Errors;
 public final class GroupOffsetHandlers {
 
     /** The first version of both requests that has ids of topics instead of names. */
-    private static final int TOPIC_IDS = 10;
+    private static final int FIRST_VERSION_WITH_TOPIC_IDS = 10;
 
-    private final KafkaCluster cluster;
-    private final GroupCoordination groups;
+    private final KafkaMetadataView cluster;
+    private final GroupCoordinatorService groups;
 
-    public GroupOffsetHandlers(KafkaCluster cluster, GroupCoordination groups) {
+    public GroupOffsetHandlers(KafkaMetadataView cluster, GroupCoordinatorService groups) {
         this.cluster = cluster;
         this.groups = groups;
     }
 
-    public void commit(Call call) {
+    public void commit(KafkaRequestContext call) {
         OffsetCommitRequestData request = call.request();
         OffsetCommitResponseData response = new OffsetCommitResponseData();
         List<OffsetCommit> offsets = new ArrayList<>();
-        List<OffsetCommitResponsePartition> answers = new ArrayList<>();
+        List<OffsetCommitResponsePartition> partitionResults = new ArrayList<>();
         for (OffsetCommitRequestTopic topic : request.topics()) {
-            OffsetCommitResponseTopic answer =
+            OffsetCommitResponseTopic result =
                     new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
-            response.topics().add(answer);
+            response.topics().add(result);
             Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
-            for (OffsetCommitRequestPartition asked : topic.partitions()) {
+            for (OffsetCommitRequestPartition requested : topic.partitions()) {
                 OffsetCommitResponsePartition partition =
-                        new OffsetCommitResponsePartition().setPartitionIndex(asked.partitionIndex());
-                answer.partitions().add(partition);
-                if (known.isEmpty() || asked.partitionIndex() < 0) {
+                        new OffsetCommitResponsePartition().setPartitionIndex(requested.partitionIndex());
+                result.partitions().add(partition);
+                if (known.isEmpty() || requested.partitionIndex() < 0) {
                     partition.setErrorCode(unknownTopic(call));
                     continue;
                 }
-                answers.add(partition);
+                partitionResults.add(partition);
                 offsets.add(new OffsetCommit(
-                        new PartitionId(known.get().id(), asked.partitionIndex()),
-                        asked.committedOffset(),
-                        asked.committedLeaderEpoch(),
-                        KafkaFields.orEmpty(asked.committedMetadata())));
+                        new PartitionId(known.get().id(), requested.partitionIndex()),
+                        requested.committedOffset(),
+                        requested.committedLeaderEpoch(),
+                        KafkaProtocolConstants.orEmpty(requested.committedMetadata())));
             }
         }
         MemberRef member = new MemberRef(
                 request.memberId(),
-                KafkaFields.orEmpty(request.groupInstanceId()),
+                KafkaProtocolConstants.orEmpty(request.groupInstanceId()),
                 request.generationIdOrMemberEpoch());
         GroupRequest commit = new GroupRequest.CommitOffsets(
                 request.groupId(), member, offsets, GroupRequest.CommitRules.ofKafka(request.retentionTimeMs()));
-        call.answerWith(groups.handle(commit, call.over()).thenApply(reply -> {
-            for (int i = 0; i < answers.size(); i++) {
-                answers.get(i).setErrorCode(KafkaErrors.ofCommit(call.api(), reply, i));
+        call.answerWith(groups.handle(commit, call.finished()).thenApply(reply -> {
+            for (int i = 0; i < partitionResults.size(); i++) {
+                partitionResults.get(i).setErrorCode(KafkaErrors.ofCommit(call.api(), reply, i));
             }
             return response;
         }));
     }
 
-    private static short unknownTopic(Call call) {
-        return (call.version() >= TOPIC_IDS ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION).code();
+    private static short unknownTopic(KafkaRequestContext call) {
+        return (call.version() >= FIRST_VERSION_WITH_TOPIC_IDS
+                        ? Errors.UNKNOWN_TOPIC_ID
+                        : Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                .code();
     }
 
-    public void fetch(Call call) {
+    public void fetch(KafkaRequestContext call) {
         OffsetFetchRequestData request = call.request();
-        if (call.version() < KafkaFields.SEVERAL_GROUPS) {
-            fetchOfOne(call, request);
+        if (call.version() < KafkaProtocolConstants.BATCHED_OFFSET_FETCH_VERSION) {
+            fetchSingleGroup(call, request);
             return;
         }
         Set<String> askedForAll = new HashSet<>();
         List<CompletableFuture<OffsetFetchResponseGroup>> found = request.groups().stream()
                 .filter(group -> group.topics() != null || askedForAll.add(group.groupId()))
-                .map(group -> ask(
+                .map(group -> queryCoordinator(
                                 call,
                                 group.groupId(),
                                 group.topics() == null
@@ -117,61 +120,63 @@ public final class GroupOffsetHandlers {
                                                         topic.name(), topic.topicId(), topic.partitionIndexes())))
                         .thenApply(reply -> group(call, group, reply)))
                 .toList();
-        call.answerWith(Call.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
+        call.answerWith(KafkaRequestContext.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
     }
 
     /** Fetches a group's offsets from the coordinator. Null partitions mean all. */
-    private CompletableFuture<GroupReply> ask(Call call, String groupId, Stream<PartitionId> partitions) {
+    private CompletableFuture<GroupReply> queryCoordinator(
+            KafkaRequestContext call, String groupId, Stream<PartitionId> partitions) {
         if (call.<OffsetFetchRequestData>request().requireStable()) {
             Set<PartitionId> named = partitions == null ? Set.of() : partitions.collect(Collectors.toSet());
             if (partitions == null || !named.isEmpty()) {
-                return groups.fetchStableOffsets(new GroupRequest.FetchStableOffsets(groupId, named), call.over());
+                return groups.fetchStableOffsets(new GroupRequest.FetchStableOffsets(groupId, named), call.finished());
             }
         }
-        return groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId), call.over());
+        return groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId), call.finished());
     }
 
     private Stream<PartitionId> partitions(String topic, Uuid topicId, List<Integer> numbers) {
         return numbers.stream().map(number -> cluster.partition(topic, topicId, number));
     }
 
-    private OffsetFetchResponseGroup group(Call call, OffsetFetchRequestGroup asked, GroupReply reply) {
-        OffsetFetchResponseGroup answer = new OffsetFetchResponseGroup()
-                .setGroupId(asked.groupId())
+    private OffsetFetchResponseGroup group(
+            KafkaRequestContext call, OffsetFetchRequestGroup requested, GroupReply reply) {
+        OffsetFetchResponseGroup result = new OffsetFetchResponseGroup()
+                .setGroupId(requested.groupId())
                 .setErrorCode(KafkaErrors.code(call.api(), reply));
-        if (answer.errorCode() != 0) {
-            return answer;
+        if (result.errorCode() != 0) {
+            return result;
         }
         SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
-        if (asked.topics() == null) {
+        if (requested.topics() == null) {
             byTopic(offsets)
-                    .forEach((topic, partitions) -> answer.topics()
+                    .forEach((topic, partitions) -> result.topics()
                             .add(new OffsetFetchResponseTopics()
                                     .setName(topic.name())
-                                    .setTopicId(KafkaCluster.uuid(topic.id()))
+                                    .setTopicId(KafkaMetadataView.uuid(topic.id()))
                                     .setPartitions(partitions.keySet().stream()
-                                            .map(partition -> answer(partition, partitions.get(partition)))
+                                            .map(partition -> partitionResult(partition, partitions.get(partition)))
                                             .toList())));
-            return answer;
+            return result;
         }
-        for (OffsetFetchRequestTopics topic : asked.topics()) {
+        for (OffsetFetchRequestTopics topic : requested.topics()) {
             Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
-            answer.topics()
+            result.topics()
                     .add(new OffsetFetchResponseTopics()
                             .setName(topic.name())
                             .setTopicId(topic.topicId())
                             .setPartitions(topic.partitionIndexes().stream()
-                                    .map(partition -> answer(
+                                    .map(partition -> partitionResult(
                                             partition,
-                                            known.isEmpty() && call.version() >= TOPIC_IDS
+                                            known.isEmpty() && call.version() >= FIRST_VERSION_WITH_TOPIC_IDS
                                                     ? ShownOffset.none(Errors.UNKNOWN_TOPIC_ID)
                                                     : offset(offsets, known, partition)))
                                     .toList()));
         }
-        return answer;
+        return result;
     }
 
-    private static OffsetFetchResponsePartitions answer(int partition, ShownOffset offset) {
+    private static OffsetFetchResponsePartitions partitionResult(int partition, ShownOffset offset) {
         return new OffsetFetchResponsePartitions()
                 .setPartitionIndex(partition)
                 .setCommittedOffset(offset.offset())
@@ -180,12 +185,12 @@ public final class GroupOffsetHandlers {
                 .setErrorCode(offset.error().code());
     }
 
-    private void fetchOfOne(Call call, OffsetFetchRequestData request) {
+    private void fetchSingleGroup(KafkaRequestContext call, OffsetFetchRequestData request) {
         Stream<PartitionId> named = request.topics() == null
                 ? null
                 : request.topics().stream()
                         .flatMap(topic -> partitions(topic.name(), Uuid.ZERO_UUID, topic.partitionIndexes()));
-        call.answerWith(ask(call, request.groupId(), named).thenApply(reply -> {
+        call.answerWith(queryCoordinator(call, request.groupId(), named).thenApply(reply -> {
             OffsetFetchResponseData response = new OffsetFetchResponseData();
             SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
             short code = KafkaErrors.code(call.api(), reply);
@@ -197,7 +202,7 @@ public final class GroupOffsetHandlers {
                                         .setName(topic.name())
                                         .setPartitions(partitions.keySet().stream()
                                                 .map(partition ->
-                                                        answerOfOne(partition, partitions.get(partition), code))
+                                                        singleGroupResult(partition, partitions.get(partition), code))
                                                 .toList())));
             } else {
                 request.topics()
@@ -205,7 +210,7 @@ public final class GroupOffsetHandlers {
                                 .add(new OffsetFetchResponseTopic()
                                         .setName(topic.name())
                                         .setPartitions(topic.partitionIndexes().stream()
-                                                .map(partition -> answerOfOne(
+                                                .map(partition -> singleGroupResult(
                                                         partition,
                                                         offset(
                                                                 offsets,
@@ -218,7 +223,7 @@ public final class GroupOffsetHandlers {
         }));
     }
 
-    private static OffsetFetchResponsePartition answerOfOne(int partition, ShownOffset offset, short code) {
+    private static OffsetFetchResponsePartition singleGroupResult(int partition, ShownOffset offset, short code) {
         return new OffsetFetchResponsePartition()
                 .setPartitionIndex(partition)
                 .setCommittedOffset(offset.offset())

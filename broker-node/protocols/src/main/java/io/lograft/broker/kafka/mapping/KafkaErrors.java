@@ -34,8 +34,8 @@ import static org.apache.kafka.common.protocol.ApiKeys.SYNC_GROUP;
 import static org.apache.kafka.common.protocol.ApiKeys.TXN_OFFSET_COMMIT;
 import static org.apache.kafka.common.protocol.ApiKeys.WRITE_TXN_MARKERS;
 
+import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.RefusalReason;
 import io.lograft.model.ErrorCode;
 import java.util.EnumSet;
 import java.util.List;
@@ -91,11 +91,12 @@ public final class KafkaErrors {
             DESCRIBE_TRANSACTIONS);
 
     /** The first versions whose clients know PRODUCER_FENCED. Others get INVALID_PRODUCER_EPOCH, as from Kafka. */
-    private static final Map<ApiKeys, Integer> KNOW_FENCED =
+    private static final Map<ApiKeys, Integer> FIRST_VERSIONS_WITH_FENCED =
             Map.of(INIT_PRODUCER_ID, 4, ADD_PARTITIONS_TO_TXN, 2, ADD_OFFSETS_TO_TXN, 2, END_TXN, 2);
 
     /** The first versions whose clients can be told to abort, where INVALID_TXN_STATE would end the producer. */
-    private static final Map<ApiKeys, Integer> KNOW_ABORTABLE = Map.of(PRODUCE, 11, TXN_OFFSET_COMMIT, 4);
+    private static final Map<ApiKeys, Integer> FIRST_VERSIONS_WITH_ABORTABLE =
+            Map.of(PRODUCE, 11, TXN_OFFSET_COMMIT, 4);
 
     /** The first matching rule applies. */
     private static final List<Rule> RULES = List.of(
@@ -264,10 +265,10 @@ public final class KafkaErrors {
 
     /** Replaces a code about a transaction with the more exact one that clients of this version know. */
     public static short inVersion(ApiKeys request, short version, short code) {
-        if (code == Errors.INVALID_PRODUCER_EPOCH.code() && isKnown(KNOW_FENCED, request, version)) {
+        if (code == Errors.INVALID_PRODUCER_EPOCH.code() && isKnown(FIRST_VERSIONS_WITH_FENCED, request, version)) {
             return Errors.PRODUCER_FENCED.code();
         }
-        return code == Errors.INVALID_TXN_STATE.code() && isKnown(KNOW_ABORTABLE, request, version)
+        return code == Errors.INVALID_TXN_STATE.code() && isKnown(FIRST_VERSIONS_WITH_ABORTABLE, request, version)
                 ? Errors.TRANSACTION_ABORTABLE.code()
                 : code;
     }
@@ -280,11 +281,11 @@ public final class KafkaErrors {
         return code(request, result.code(), result.reason());
     }
 
-    private static short code(ApiKeys request, ErrorCode cause, Optional<RefusalReason> reason) {
+    private static short code(ApiKeys request, ErrorCode cause, Optional<GroupErrorReason> reason) {
         return reason.map(KafkaErrors::of).orElseGet(() -> of(request, cause)).code();
     }
 
-    public static Errors of(RefusalReason reason) {
+    public static Errors of(GroupErrorReason reason) {
         return switch (reason) {
             case GROUP_FULL -> Errors.GROUP_MAX_SIZE_REACHED;
             case INSTANCE_ID_IN_USE -> Errors.UNRELEASED_INSTANCE_ID;

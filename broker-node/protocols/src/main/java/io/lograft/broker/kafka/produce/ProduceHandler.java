@@ -3,15 +3,15 @@ package io.lograft.broker.kafka.produce;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.RequestHandler;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.mapping.KafkaFields;
-import io.lograft.broker.kafka.security.RequestRules;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
+import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -39,52 +39,54 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Handles Kafka's Produce request, which appends record batches to the partitions that this broker leads. */
-public final class ProduceHandler implements RequestHandler {
+public final class ProduceHandler implements KafkaRequestHandler {
     private static final int ACKS_ALL = -1;
     /** The first version whose response names the new leader. */
-    private static final int LEADER_HINTS = 10;
+    private static final int FIRST_VERSION_WITH_LEADER_HINT = 10;
 
-    private static final int TOPIC_IDS = 13;
+    private static final int FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
-    private final KafkaCluster cluster;
-    private final ProduceIntake.Environment intakes;
+    private final KafkaMetadataView cluster;
+    private final ProduceBatchDispatcher.Environment intakes;
     private final ProduceLimits limits;
     private final AtomicInteger connections = new AtomicInteger();
 
-    public ProduceHandler(KafkaCluster cluster, ProduceIntake.Environment intakes, ProduceLimits limits) {
+    public ProduceHandler(KafkaMetadataView cluster, ProduceBatchDispatcher.Environment intakes, ProduceLimits limits) {
         this.cluster = cluster;
         this.intakes = intakes;
         this.limits = limits;
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(KafkaRequestContext call) {
         ProduceRequestData request = call.request();
         Optional<RequiredAcks> acks = acks(request.acks());
-        ProduceIntake intake = call.connection()
-                .produceIntake(() -> new ProduceIntake(intakes, connections.getAndIncrement(), () -> {}));
-        String transactionalId = KafkaFields.orEmpty(request.transactionalId());
-        Answers answers = new Answers(call, request);
+        ProduceBatchDispatcher intake = call.connection()
+                .produceIntake(() -> new ProduceBatchDispatcher(intakes, connections.getAndIncrement(), () -> {}));
+        String transactionalId = KafkaProtocolConstants.orEmpty(request.transactionalId());
+        ResultCollector results = new ResultCollector(call, request);
         int index = 0;
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData data : topic.partitionData()) {
                 int at = index++;
                 Optional<Failure> refusal = refusal(call.caller(), transactionalId, topic, data);
                 if (refusal.isPresent()) {
-                    answers.take(
+                    results.take(
                             at,
                             Errors.forCode(KafkaErrors.code(
-                                    ApiKeys.PRODUCE, refusal.get().code(), call.version() >= TOPIC_IDS)),
+                                    ApiKeys.PRODUCE,
+                                    refusal.get().code(),
+                                    call.version() >= FIRST_VERSION_WITH_TOPIC_IDS)),
                             refusal.get().message());
                 } else if (acks.isEmpty()) {
-                    answers.take(at, Errors.INVALID_REQUIRED_ACKS, "acks is " + request.acks());
+                    results.take(at, Errors.INVALID_REQUIRED_ACKS, "acks is " + request.acks());
                 } else if (!(data.records() instanceof MemoryRecords records)
                         || !records.buffer().hasRemaining()) {
-                    answers.take(at, Errors.INVALID_RECORD, "the request has no records for the partition");
+                    results.take(at, Errors.INVALID_RECORD, "the request has no records for the partition");
                 } else {
-                    ByteBuffer bytes = forTheLog(records.buffer(), call.frameBytes());
+                    ByteBuffer bytes = copyIfSmall(records.buffer(), call.frameBytes());
                     PartitionId partition = cluster.partition(topic.name(), topic.topicId(), data.index());
-                    ProduceIntake.Batch batch = new ProduceIntake.Batch(
+                    ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
                             partition,
                             bytes,
                             acks.get(),
@@ -96,14 +98,14 @@ public final class ProduceHandler implements RequestHandler {
                             transactionalId.isEmpty()
                                     ? batch
                                     : batch.inTransaction(
-                                            transactionalId, KafkaFields.flow(call.api(), call.version())),
+                                            transactionalId, KafkaProtocolConstants.flow(call.api(), call.version())),
                             Optional.of(call.caller()),
-                            (outcome, appendTimeMs) -> answers.take(at, outcome, appendTimeMs));
+                            (outcome, appendTimeMs) -> results.take(at, outcome, appendTimeMs));
                 }
             }
         }
         if (index == 0) {
-            answers.end();
+            results.end();
         }
     }
 
@@ -111,7 +113,7 @@ public final class ProduceHandler implements RequestHandler {
      * Copies a batch that is less than half of its frame. The log caches batches and counts only their size, so a small
      * one must not retain a large frame.
      */
-    public static ByteBuffer forTheLog(ByteBuffer batch, int frameBytes) {
+    public static ByteBuffer copyIfSmall(ByteBuffer batch, int frameBytes) {
         return batch.remaining() >= frameBytes / 2
                 ? batch.slice()
                 : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
@@ -119,7 +121,7 @@ public final class ProduceHandler implements RequestHandler {
 
     private static Optional<Failure> refusal(
             Caller caller, String transactionalId, TopicProduceData topic, PartitionProduceData data) {
-        return RequestRules.ofTopic(caller, Operation.WRITE, topic.name(), topic.topicId())
+        return KafkaRequestAuthorizer.authorizeTopic(caller, Operation.WRITE, topic.name(), topic.topicId())
                 .or(() -> data.records() instanceof MemoryRecords records
                         ? refusalOfProducer(caller, transactionalId, records.buffer())
                         : Optional.empty());
@@ -134,8 +136,8 @@ public final class ProduceHandler implements RequestHandler {
                 && batch.remaining() >= BatchHeader.SIZE_BYTES
                 && BatchHeader.read(batch, batch.position()).isTransactional();
         return isTransactional
-                ? caller.refusal(Operation.WRITE, Resource.transactionalId(transactionalId))
-                : caller.refusalToWriteAs(batch, "");
+                ? caller.authorize(Operation.WRITE, Resource.transactionalId(transactionalId))
+                : caller.authorizeProducer(batch, "");
     }
 
     private static Optional<RequiredAcks> acks(short asked) {
@@ -148,19 +150,19 @@ public final class ProduceHandler implements RequestHandler {
     }
 
     /** Collects the results of one request's batches, and responds when all are complete. */
-    private final class Answers {
-        private final Call call;
-        private final boolean isAnswered;
+    private final class ResultCollector {
+        private final KafkaRequestContext call;
+        private final boolean expectsResponse;
         private final ProduceResponseData response = new ProduceResponseData();
         private final List<PartitionProduceResponse> partitions = new ArrayList<>();
         /** Batches without an outcome. */
         private final AtomicInteger open;
 
-        private final AtomicInteger blamedRecords = new AtomicInteger();
+        private final AtomicInteger recordErrorCount = new AtomicInteger();
 
-        Answers(Call call, ProduceRequestData request) {
+        ResultCollector(KafkaRequestContext call, ProduceRequestData request) {
             this.call = call;
-            this.isAnswered = request.acks() != 0;
+            this.expectsResponse = request.acks() != 0;
             for (TopicProduceData topic : request.topicData()) {
                 TopicProduceResponse answer =
                         new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
@@ -183,7 +185,7 @@ public final class ProduceHandler implements RequestHandler {
         }
 
         private void end() {
-            if (isAnswered) {
+            if (expectsResponse) {
                 call.answer(response);
             } else if (partitions.stream().anyMatch(partition -> partition.errorCode() != 0)) {
                 // Disconnecting is the only way to notify a client that expects no responses.
@@ -212,12 +214,13 @@ public final class ProduceHandler implements RequestHandler {
         }
 
         private void refuse(PartitionProduceResponse partition, ProduceOutcome.Refused refused) {
-            short code = KafkaErrors.code(ApiKeys.PRODUCE, refused.code(), call.version() >= TOPIC_IDS);
+            short code =
+                    KafkaErrors.code(ApiKeys.PRODUCE, refused.code(), call.version() >= FIRST_VERSION_WITH_TOPIC_IDS);
             partition
                     .setErrorCode(KafkaErrors.inVersion(ApiKeys.PRODUCE, call.version(), code))
                     .setErrorMessage(refused.message());
             for (RecordFault record : refused.records()) {
-                if (blamedRecords.incrementAndGet() <= RecordFault.NAMED_MAX) {
+                if (recordErrorCount.incrementAndGet() <= RecordFault.NAMED_MAX) {
                     partition
                             .recordErrors()
                             .add(new BatchIndexAndErrorMessage()
@@ -225,7 +228,7 @@ public final class ProduceHandler implements RequestHandler {
                                     .setBatchIndexErrorMessage(record.message()));
                 }
             }
-            boolean isHinted = call.version() >= LEADER_HINTS
+            boolean isHinted = call.version() >= FIRST_VERSION_WITH_LEADER_HINT
                     && (refused.code() == ErrorCode.NOT_LEADER || refused.code() == ErrorCode.FENCED_LEADER_EPOCH);
             if (isHinted && refused.leader().isPresent()) {
                 hint(partition, refused.leader().get(), refused.leaderEpoch());

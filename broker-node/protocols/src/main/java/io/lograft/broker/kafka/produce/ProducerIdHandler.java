@@ -1,10 +1,10 @@
 package io.lograft.broker.kafka.produce;
 
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.transaction.TransactionHandlers;
-import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.service.ProducerIdAllocator;
 import io.lograft.model.ErrorCode;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -14,17 +14,17 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles Kafka's InitProducerId request. An idempotent producer always gets a new id with epoch 0, even if it has
  * bumped its epoch locally after a sequence gap. A transactional producer gets its id from its coordinator.
  */
-public final class ProducerIdHandler implements RequestHandler {
-    private final ProducerIds ids;
+public final class ProducerIdHandler implements KafkaRequestHandler {
+    private final ProducerIdAllocator ids;
     private final TransactionHandlers transactions;
 
-    public ProducerIdHandler(ProducerIds ids, TransactionHandlers transactions) {
+    public ProducerIdHandler(ProducerIdAllocator ids, TransactionHandlers transactions) {
         this.ids = ids;
         this.transactions = transactions;
     }
 
     @Override
-    public void handle(Call call) {
+    public void handle(KafkaRequestContext call) {
         InitProducerIdRequestData request = call.request();
         if (request.transactionalId() != null) {
             transactions.init(call);

@@ -3,12 +3,12 @@ package io.lograft.broker.kafka.security;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.service.AccessChangeService;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.ArrayList;
@@ -40,18 +40,19 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles Kafka's DescribeAcls, CreateAcls and DeleteAcls requests. Kafka's library matches the filters. */
-public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
+public record AclHandlers(KafkaMetadataView cluster, AccessChangeService changes) {
     /** Limited because each filter is matched against every ACL. */
     private static final int FILTERS_MAX = 1_000;
 
-    public void describe(Call call) {
-        AclBindingFilter filter = ((DescribeAclsRequest) Denials.parsed(call, call.request())).filter();
+    public void describe(KafkaRequestContext call) {
+        AclBindingFilter filter =
+                ((DescribeAclsRequest) KafkaDenialResponseBuilder.parsed(call, call.request())).filter();
         call.answer(new DescribeAclsResponseData()
                 .setResources(DescribeAclsResponse.aclsResources(
                         stored(call).stream().filter(filter::matches).toList())));
     }
 
-    public void create(Call call) {
+    public void create(KafkaRequestContext call) {
         CreateAclsRequestData request = call.request();
         List<AccessRule> rules = new ArrayList<>();
         CreateAclsResponseData response = new CreateAclsResponseData();
@@ -60,7 +61,7 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
             response.results().add(result);
             try {
                 AccessRule rule = rule(CreateAclsRequest.aclBinding(creation));
-                AccessChanges.refusalToAdd(call.caller(), List.of(rule))
+                AccessChangeService.refusalToAdd(call.caller(), List.of(rule))
                         .ifPresentOrElse(
                                 why -> result.setErrorCode(KafkaErrors.code(ApiKeys.CREATE_ACLS, why.code()))
                                         .setErrorMessage(why.message()),
@@ -82,10 +83,12 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
         }));
     }
 
-    public void delete(Call call) {
-        List<AclBindingFilter> filters = ((DeleteAclsRequest) Denials.parsed(call, call.request())).filters();
+    public void delete(KafkaRequestContext call) {
+        List<AclBindingFilter> filters =
+                ((DeleteAclsRequest) KafkaDenialResponseBuilder.parsed(call, call.request())).filters();
         if (filters.size() > FILTERS_MAX) {
-            throw new RefusedException(ErrorCode.INVALID_REQUEST, "a request has at most " + FILTERS_MAX + " filters");
+            throw new RequestFailedException(
+                    ErrorCode.INVALID_REQUEST, "a request has at most " + FILTERS_MAX + " filters");
         }
         Set<AclBinding> left = new LinkedHashSet<>(stored(call));
         List<AccessRule> rules = new ArrayList<>();
@@ -102,12 +105,13 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
         call.answerWith(changes.alter(call.caller(), List.of(), rules)
                 .thenApply(reply -> reply.isOk()
                         ? response
-                        : Denials.of(call, call.request(), new Failure(reply.error(), reply.message()))));
+                        : KafkaDenialResponseBuilder.of(
+                                call, call.request(), new Failure(reply.error(), reply.message()))));
     }
 
-    private List<AclBinding> stored(Call call) {
-        if (call.caller().gatekeeper().mode() == SecurityMode.OPEN) {
-            throw new RefusedException(AccessChanges.DISABLED);
+    private List<AclBinding> stored(KafkaRequestContext call) {
+        if (call.caller().authorizer().mode() == SecurityMode.OPEN) {
+            throw new RequestFailedException(AccessChangeService.DISABLED);
         }
         // Kafka's protocol has no type of resource for subjects.
         return cluster.access(AccessRule.class)

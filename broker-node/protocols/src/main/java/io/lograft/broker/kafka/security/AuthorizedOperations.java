@@ -14,7 +14,7 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -45,45 +45,45 @@ public final class AuthorizedOperations {
     private AuthorizedOperations() {}
 
     /** Arranges for the operations to be added to the response, if requested. Call before the request is served. */
-    public static void addIfAsked(Call call) {
+    public static void addIfRequested(KafkaRequestContext call) {
         Caller caller = call.caller();
         switch (call.<ApiMessage>request()) {
             case MetadataRequestData request -> addToMetadata(call, request);
             case DescribeClusterRequestData request
             when request.includeClusterAuthorizedOperations() ->
-                call.amend((DescribeClusterResponseData answer) ->
-                        answer.setClusterAuthorizedOperations(ofCluster(caller)));
+                call.amend((DescribeClusterResponseData response) ->
+                        response.setClusterAuthorizedOperations(ofCluster(caller)));
             // This request has no flag for it, so the operations are always included.
             case DescribeTopicPartitionsRequestData request ->
-                call.amend((DescribeTopicPartitionsResponseData answer) -> answer.topics().stream()
+                call.amend((DescribeTopicPartitionsResponseData response) -> response.topics().stream()
                         .filter(topic -> topic.errorCode() == 0)
                         .forEach(topic -> topic.setTopicAuthorizedOperations(ofTopic(caller, topic.name()))));
             case DescribeGroupsRequestData request
             when request.includeAuthorizedOperations() ->
-                call.amend((DescribeGroupsResponseData answer) -> answer.groups().stream()
+                call.amend((DescribeGroupsResponseData response) -> response.groups().stream()
                         .filter(group -> group.errorCode() == 0)
                         .forEach(group -> group.setAuthorizedOperations(ofGroup(caller, group.groupId()))));
             case ConsumerGroupDescribeRequestData request
             when request.includeAuthorizedOperations() ->
-                call.amend((ConsumerGroupDescribeResponseData answer) -> answer.groups().stream()
+                call.amend((ConsumerGroupDescribeResponseData response) -> response.groups().stream()
                         .filter(group -> group.errorCode() == 0)
                         .forEach(group -> group.setAuthorizedOperations(ofGroup(caller, group.groupId()))));
             case ShareGroupDescribeRequestData request
             when request.includeAuthorizedOperations() ->
-                call.amend((ShareGroupDescribeResponseData answer) -> answer.groups().stream()
+                call.amend((ShareGroupDescribeResponseData response) -> response.groups().stream()
                         .filter(group -> group.errorCode() == 0)
                         .forEach(group -> group.setAuthorizedOperations(ofGroup(caller, group.groupId()))));
             default -> {}
         }
     }
 
-    private static void addToMetadata(Call call, MetadataRequestData request) {
+    private static void addToMetadata(KafkaRequestContext call, MetadataRequestData request) {
         Caller caller = call.caller();
         if (request.includeClusterAuthorizedOperations()) {
-            call.amend((MetadataResponseData answer) -> answer.setClusterAuthorizedOperations(ofCluster(caller)));
+            call.amend((MetadataResponseData response) -> response.setClusterAuthorizedOperations(ofCluster(caller)));
         }
         if (request.includeTopicAuthorizedOperations()) {
-            call.amend((MetadataResponseData answer) -> answer.topics().stream()
+            call.amend((MetadataResponseData response) -> response.topics().stream()
                     .filter(topic -> topic.errorCode() == 0)
                     .forEach(topic -> topic.setTopicAuthorizedOperations(ofTopic(caller, topic.name()))));
         }

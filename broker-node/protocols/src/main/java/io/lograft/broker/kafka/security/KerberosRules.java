@@ -1,6 +1,6 @@
 package io.lograft.broker.kafka.security;
 
-import io.lograft.broker.access.login.TicketNames;
+import io.lograft.broker.access.login.KerberosPrincipalMapper;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.security.kerberos.KerberosName;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
  *
  * @param rules the rules, in the order in which they are tried
  */
-public record KerberosRules(List<String> rules) implements TicketNames {
+public record KerberosRules(List<String> rules) implements KerberosPrincipalMapper {
     /** Throws IllegalArgumentException for a malformed rule. */
     public KerberosRules {
         rules = List.copyOf(rules);

@@ -2,11 +2,11 @@ package io.lograft.broker.kafka.security;
 
 import io.lograft.access.Quota;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.service.AccessChanges;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,8 +30,8 @@ import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
  * Handles Kafka's DescribeClientQuotas and AlterClientQuotas requests, for users and client ids. In these messages a
  * null name means the default entity.
  */
-public record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
-    public void describe(Call call) {
+public record QuotaHandlers(KafkaMetadataView cluster, AccessChangeService changes) {
+    public void describe(KafkaRequestContext call) {
         DescribeClientQuotasRequestData request = call.request();
         Map<ClientQuotaEntity, Map<String, Double>> found = new HashMap<>();
         cluster.access(Quota.class).forEach(quota -> {
@@ -56,10 +56,10 @@ public record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
                 };
     }
 
-    public void alter(Call call) {
+    public void alter(KafkaRequestContext call) {
         AlterClientQuotasRequest request = new AlterClientQuotasRequest(call.request(), call.version());
         Map<ClientQuotaEntity, ApiError> outcomes = new ConcurrentHashMap<>();
-        call.answerWith(Call.all(
+        call.answerWith(KafkaRequestContext.all(
                 request.entries().stream()
                         .map(change -> alter(call.caller(), change, request.validateOnly())
                                 .thenAccept(reply -> outcomes.put(
@@ -71,7 +71,8 @@ public record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
                 all -> AlterClientQuotasResponse.fromQuotaEntities(outcomes, 0).data()));
     }
 
-    private CompletableFuture<CommandReply> alter(Caller caller, ClientQuotaAlteration change, boolean validateOnly) {
+    private CompletableFuture<MetadataCommandReply> alter(
+            Caller caller, ClientQuotaAlteration change, boolean validateOnly) {
         List<Quota> put = new ArrayList<>();
         List<Quota> remove = new ArrayList<>();
         try {
@@ -86,12 +87,12 @@ public record QuotaHandlers(KafkaCluster cluster, AccessChanges changes) {
             }
         } catch (IllegalArgumentException wrong) {
             return CompletableFuture.completedFuture(
-                    CommandReply.refused(ErrorCode.INVALID_REQUEST, wrong.getMessage()));
+                    MetadataCommandReply.refused(ErrorCode.INVALID_REQUEST, wrong.getMessage()));
         }
         return validateOnly
-                ? CompletableFuture.completedFuture(AccessChanges.refusalToAdd(caller, put)
-                        .map(why -> CommandReply.refused(why.code(), why.message()))
-                        .orElse(CommandReply.OK))
+                ? CompletableFuture.completedFuture(AccessChangeService.refusalToAdd(caller, put)
+                        .map(why -> MetadataCommandReply.refused(why.code(), why.message()))
+                        .orElse(MetadataCommandReply.OK))
                 : changes.alter(caller, put, remove);
     }
 

@@ -2,11 +2,11 @@ package io.lograft.broker.kafka.security;
 
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.mapping.DuplicateKeyFinder;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.mapping.Repeats;
-import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.service.AccessChangeService;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,16 +32,17 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles Kafka's DescribeUserScramCredentials and AlterUserScramCredentials requests. The changes for one user are
  * atomic.
  */
-public record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
+public record ScramHandlers(KafkaMetadataView cluster, AccessChangeService changes) {
     /** Kafka numbers them from 1. */
     private static final List<Scram> MECHANISMS = List.of(Scram.SHA_256, Scram.SHA_512);
 
-    public void describe(Call call) {
+    public void describe(KafkaRequestContext call) {
         DescribeUserScramCredentialsRequestData request = call.request();
         Stream<String> users = request.users() == null || request.users().isEmpty()
                 ? cluster.access(StoredPassword.class).map(StoredPassword::user)
                 : request.users().stream().map(UserName::name);
-        Set<String> repeated = Repeats.in(Objects.requireNonNullElse(request.users(), List.of()), UserName::name);
+        Set<String> repeated =
+                DuplicateKeyFinder.in(Objects.requireNonNullElse(request.users(), List.of()), UserName::name);
         call.answer(new DescribeUserScramCredentialsResponseData()
                 .setResults(users.distinct()
                         .map(user -> repeated.contains(user)
@@ -64,13 +65,13 @@ public record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
                 : result;
     }
 
-    public void alter(Call call) {
+    public void alter(KafkaRequestContext call) {
         AlterUserScramCredentialsRequestData request = call.request();
         Map<String, List<ScramCredentialUpsertion>> put =
                 request.upsertions().stream().collect(Collectors.groupingBy(ScramCredentialUpsertion::name));
         Map<String, List<ScramCredentialDeletion>> removed =
                 request.deletions().stream().collect(Collectors.groupingBy(ScramCredentialDeletion::name));
-        call.answerWith(Call.all(
+        call.answerWith(KafkaRequestContext.all(
                 Stream.concat(put.keySet().stream(), removed.keySet().stream())
                         .distinct()
                         .map(user -> alter(
@@ -80,7 +81,10 @@ public record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
     }
 
     private CompletableFuture<AlterUserScramCredentialsResult> alter(
-            Call call, String user, List<ScramCredentialUpsertion> put, List<ScramCredentialDeletion> removed) {
+            KafkaRequestContext call,
+            String user,
+            List<ScramCredentialUpsertion> put,
+            List<ScramCredentialDeletion> removed) {
         AlterUserScramCredentialsResult result = new AlterUserScramCredentialsResult().setUser(user);
         try {
             if (user.isEmpty()) {
@@ -109,8 +113,8 @@ public record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
         }
     }
 
-    private static List<StoredPassword> stored(Call call, String user) {
-        return call.caller().gatekeeper().rights().passwords(user);
+    private static List<StoredPassword> stored(KafkaRequestContext call, String user) {
+        return call.caller().authorizer().acls().passwords(user);
     }
 
     private static StoredPassword present(List<StoredPassword> passwords, Scram scram) {

@@ -4,11 +4,11 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.MemberIdentity;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.queue.WorkerKind;
-import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collection;
@@ -27,15 +27,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Handles Kafka's ShareGroupHeartbeat and ShareGroupDescribe requests. */
 public final class ShareMemberHandlers {
-    private final KafkaCluster cluster;
-    private final ShareGroups groups;
+    private final KafkaMetadataView cluster;
+    private final ShareGroupService groups;
 
-    public ShareMemberHandlers(KafkaCluster cluster, ShareGroups groups) {
+    public ShareMemberHandlers(KafkaMetadataView cluster, ShareGroupService groups) {
         this.cluster = cluster;
         this.groups = groups;
     }
 
-    public void heartbeat(Call call) {
+    public void heartbeat(KafkaRequestContext call) {
         ShareGroupHeartbeatRequestData request = call.request();
         MemberIdentity member = new MemberIdentity(
                 request.memberId(), "", call.clientId(), call.connection().clientHost());
@@ -44,51 +44,52 @@ public final class ShareMemberHandlers {
                         member,
                         request.memberEpoch(),
                         Optional.ofNullable(request.subscribedTopicNames()),
-                        WorkerKind.KAFKA)
-                .thenApply(reply -> answer(request, reply)));
+                        QueueWorkerKind.KAFKA)
+                .thenApply(reply -> heartbeatResponse(request, reply)));
     }
 
-    private static ShareGroupHeartbeatResponseData answer(ShareGroupHeartbeatRequestData request, GroupReply reply) {
-        ShareGroupHeartbeatResponseData answer = new ShareGroupHeartbeatResponseData();
+    private static ShareGroupHeartbeatResponseData heartbeatResponse(
+            ShareGroupHeartbeatRequestData request, GroupReply reply) {
+        ShareGroupHeartbeatResponseData result = new ShareGroupHeartbeatResponseData();
         if (reply instanceof GroupReply.Refused refused) {
-            return answer.setErrorCode(KafkaErrors.code(ApiKeys.SHARE_GROUP_HEARTBEAT, refused))
+            return result.setErrorCode(KafkaErrors.code(ApiKeys.SHARE_GROUP_HEARTBEAT, refused))
                     .setErrorMessage(refused.message());
         }
-        answer.setMemberId(request.memberId()).setMemberEpoch(request.memberEpoch());
+        result.setMemberId(request.memberId()).setMemberEpoch(request.memberEpoch());
         if (reply instanceof GroupReply.Assigned assigned) {
             var assignment = new ShareGroupHeartbeatResponseData.Assignment();
             byTopic(assigned.assignment())
                     .forEach((topic, partitions) -> assignment
                             .topicPartitions()
                             .add(new ShareGroupHeartbeatResponseData.TopicPartitions()
-                                    .setTopicId(KafkaCluster.uuid(topic))
+                                    .setTopicId(KafkaMetadataView.uuid(topic))
                                     .setPartitions(partitions)));
-            answer.setMemberEpoch(assigned.memberEpoch())
+            result.setMemberEpoch(assigned.memberEpoch())
                     .setHeartbeatIntervalMs(assigned.heartbeatIntervalMs())
                     .setAssignment(assignment);
         }
-        return answer;
+        return result;
     }
 
-    public void describe(Call call) {
+    public void describe(KafkaRequestContext call) {
         ShareGroupDescribeRequestData request = call.request();
         Caller caller = call.caller();
         List<CompletableFuture<DescribedGroup>> described = request.groupIds().stream()
                 .distinct()
                 .map(group -> groups.describe(group).thenApply(reply -> described(group, reply, caller)))
                 .toList();
-        call.answerWith(Call.all(described, all -> new ShareGroupDescribeResponseData().setGroups(all)));
+        call.answerWith(KafkaRequestContext.all(described, all -> new ShareGroupDescribeResponseData().setGroups(all)));
     }
 
     private DescribedGroup described(String groupId, GroupReply reply, Caller caller) {
-        DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
+        DescribedGroup result = new DescribedGroup().setGroupId(groupId);
         if (reply instanceof GroupReply.Refused refused) {
-            return answer.setErrorCode(KafkaErrors.code(ApiKeys.SHARE_GROUP_DESCRIBE, refused))
+            return result.setErrorCode(KafkaErrors.code(ApiKeys.SHARE_GROUP_DESCRIBE, refused))
                     .setErrorMessage(refused.message());
         }
         GroupOverview group = ((GroupReply.Described) reply).description();
-        group.members().forEach(member -> answer.members().add(described(member, caller)));
-        return answer.setGroupState(group.state())
+        group.members().forEach(member -> result.members().add(described(member, caller)));
+        return result.setGroupState(group.state())
                 .setGroupEpoch(group.generation())
                 .setAssignmentEpoch(group.generation())
                 .setAssignorName(group.protocolName());
@@ -104,7 +105,7 @@ public final class ShareMemberHandlers {
                         .ifPresent(topic -> assignment
                                 .topicPartitions()
                                 .add(new ShareGroupDescribeResponseData.TopicPartitions()
-                                        .setTopicId(KafkaCluster.uuid(id))
+                                        .setTopicId(KafkaMetadataView.uuid(id))
                                         .setTopicName(topic.name())
                                         .setPartitions(partitions))));
         return new ShareGroupDescribeResponseData.Member()

@@ -3,15 +3,15 @@ package io.lograft.broker.kafka.share;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.service.QueueCoordination;
-import io.lograft.broker.queue.service.QueueCoordination.QueueTopics;
-import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
+import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -46,48 +46,50 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ShareOffsetHandlers {
     /** The first version whose descriptions have the lag (KIP-1226). */
-    private static final int WITH_LAG = 1;
+    private static final int FIRST_VERSION_WITH_LAG = 1;
 
-    private final KafkaCluster cluster;
-    private final ShareGroups groups;
-    private final QueueCoordination queues;
+    private final KafkaMetadataView cluster;
+    private final ShareGroupService groups;
+    private final QueueOperations queues;
 
-    public ShareOffsetHandlers(KafkaCluster cluster, ShareGroups groups) {
+    public ShareOffsetHandlers(KafkaMetadataView cluster, ShareGroupService groups) {
         this.cluster = cluster;
         this.groups = groups;
         this.queues = groups.queues();
     }
 
-    public void describe(Call call) {
+    public void describe(KafkaRequestContext call) {
         DescribeShareGroupOffsetsRequestData request = call.request();
         List<CompletableFuture<DescribeShareGroupOffsetsResponseGroup>> described = request.groups().stream()
-                .map(asked -> groups.describe(asked.groupId()).thenCompose(reply -> describe(call, asked, reply)))
+                .map(requested ->
+                        groups.describe(requested.groupId()).thenCompose(reply -> describe(call, requested, reply)))
                 .toList();
-        call.answerWith(Call.all(described, all -> new DescribeShareGroupOffsetsResponseData().setGroups(all)));
+        call.answerWith(
+                KafkaRequestContext.all(described, all -> new DescribeShareGroupOffsetsResponseData().setGroups(all)));
     }
 
     /** As in Kafka, a group that does not exist has no offsets, which is no error. */
     private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(
-            Call call, DescribeShareGroupOffsetsRequestGroup asked, GroupReply group) {
-        String queue = asked.groupId();
-        var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(queue);
+            KafkaRequestContext call, DescribeShareGroupOffsetsRequestGroup requested, GroupReply group) {
+        String queue = requested.groupId();
+        var response = new DescribeShareGroupOffsetsResponseGroup().setGroupId(queue);
         if (group instanceof GroupReply.Refused refused && refused.code() != ErrorCode.UNKNOWN_GROUP) {
             return CompletableFuture.completedFuture(
-                    answer.setErrorCode(KafkaErrors.code(call.api(), refused)).setErrorMessage(refused.message()));
+                    response.setErrorCode(KafkaErrors.code(call.api(), refused)).setErrorMessage(refused.message()));
         }
-        if (asked.topics() != null) {
-            return Call.all(
-                    asked.topics().stream()
+        if (requested.topics() != null) {
+            return KafkaRequestContext.all(
+                    requested.topics().stream()
                             .map(topic -> describe(call, queue, topic.topicName(), topic.partitions()))
                             .toList(),
-                    answer::setTopics);
+                    response::setTopics);
         }
         if (group instanceof GroupReply.Refused) {
-            return CompletableFuture.completedFuture(answer);
+            return CompletableFuture.completedFuture(response);
         }
         return queues.topics(queue).thenCompose(known -> {
-            answer.setErrorCode(KafkaErrors.code(call.api(), known.error())).setErrorMessage(orNull(known.message()));
-            return Call.all(
+            response.setErrorCode(KafkaErrors.code(call.api(), known.error())).setErrorMessage(orNull(known.message()));
+            return KafkaRequestContext.all(
                     known.topics().stream()
                             .filter(call.caller()::maySee)
                             .flatMap(name -> cluster.image().topic(name).stream())
@@ -99,19 +101,19 @@ public final class ShareOffsetHandlers {
                                             .boxed()
                                             .toList()))
                             .toList(),
-                    answer::setTopics);
+                    response::setTopics);
         });
     }
 
     private CompletableFuture<DescribeShareGroupOffsetsResponseTopic> describe(
-            Call call, String queue, String topic, List<Integer> partitions) {
-        Optional<Failure> denial = call.caller().refusal(Operation.DESCRIBE, Resource.topic(topic));
+            KafkaRequestContext call, String queue, String topic, List<Integer> partitions) {
+        Optional<Failure> denial = call.caller().authorize(Operation.DESCRIBE, Resource.topic(topic));
         List<CompletableFuture<DescribeShareGroupOffsetsResponsePartition>> described = partitions.stream()
                 .distinct()
-                .map(number -> command(queue, topic, number, denial, new QueueCommand.Describe())
+                .map(number -> command(queue, topic, number, denial, new QueueAdminCommand.Describe())
                         .thenApply(report -> described(call, topic, number, report)))
                 .toList();
-        return Call.all(
+        return KafkaRequestContext.all(
                 described,
                 all -> new DescribeShareGroupOffsetsResponseTopic()
                         .setTopicName(topic)
@@ -120,7 +122,7 @@ public final class ShareOffsetHandlers {
     }
 
     private DescribeShareGroupOffsetsResponsePartition described(
-            Call call, String topic, int number, QueueReport report) {
+            KafkaRequestContext call, String topic, int number, QueueAdminResult report) {
         QueueStatus status = report.status();
         // Kafka's admin client expects -1 for a partition that does not exist.
         ErrorCode error = report.error() == ErrorCode.UNKNOWN_PARTITION ? ErrorCode.NONE : report.error();
@@ -133,13 +135,13 @@ public final class ShareOffsetHandlers {
                 .setPartitionIndex(number)
                 .setStartOffset(status.startOffset())
                 .setLeaderEpoch(leaderEpoch)
-                .setLag(status.isStarted() && call.version() >= WITH_LAG ? status.lag() : -1)
+                .setLag(status.isStarted() && call.version() >= FIRST_VERSION_WITH_LAG ? status.lag() : -1)
                 .setErrorCode(KafkaErrors.code(call.api(), error))
                 .setErrorMessage(error == ErrorCode.NONE ? null : report.message());
     }
 
     /** Creates the group if it is missing, so that a queue can be given its start before its first member. */
-    public void alter(Call call) {
+    public void alter(KafkaRequestContext call) {
         AlterShareGroupOffsetsRequestData request = call.request();
         String queue = request.groupId();
         Function<GroupReply.Refused, AlterShareGroupOffsetsResponseData> refusal =
@@ -153,35 +155,35 @@ public final class ShareOffsetHandlers {
     }
 
     private CompletableFuture<AlterShareGroupOffsetsResponseData> alter(
-            Call call, AlterShareGroupOffsetsRequestData request) {
-        return Call.all(
+            KafkaRequestContext call, AlterShareGroupOffsetsRequestData request) {
+        return KafkaRequestContext.all(
                 request.topics().stream()
                         .map(topic -> alter(call, request.groupId(), topic))
                         .toList(),
                 all -> {
-                    var answer = new AlterShareGroupOffsetsResponseData();
-                    all.forEach(altered -> answer.responses().add(altered));
-                    return answer;
+                    var response = new AlterShareGroupOffsetsResponseData();
+                    all.forEach(altered -> response.responses().add(altered));
+                    return response;
                 });
     }
 
     private CompletableFuture<AlterShareGroupOffsetsResponseTopic> alter(
-            Call call, String queue, AlterShareGroupOffsetsRequestTopic asked) {
-        String topic = asked.topicName();
-        Optional<Failure> denial = call.caller().refusal(Operation.READ, Resource.topic(topic));
-        List<CompletableFuture<AlterShareGroupOffsetsResponsePartition>> altered = asked.partitions().stream()
+            KafkaRequestContext call, String queue, AlterShareGroupOffsetsRequestTopic requested) {
+        String topic = requested.topicName();
+        Optional<Failure> denial = call.caller().authorize(Operation.READ, Resource.topic(topic));
+        List<CompletableFuture<AlterShareGroupOffsetsResponsePartition>> altered = requested.partitions().stream()
                 .map(partition -> command(
                                 queue,
                                 topic,
                                 partition.partitionIndex(),
                                 denial,
-                                new QueueCommand.Reset(partition.startOffset()))
+                                new QueueAdminCommand.Reset(partition.startOffset()))
                         .thenApply(report -> new AlterShareGroupOffsetsResponsePartition()
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setErrorCode(KafkaErrors.code(call.api(), report.error()))
                                 .setErrorMessage(orNull(report.message()))))
                 .toList();
-        return Call.all(
+        return KafkaRequestContext.all(
                 altered,
                 all -> new AlterShareGroupOffsetsResponseTopic()
                         .setTopicName(topic)
@@ -189,12 +191,12 @@ public final class ShareOffsetHandlers {
                         .setPartitions(all));
     }
 
-    public void delete(Call call) {
+    public void delete(KafkaRequestContext call) {
         DeleteShareGroupOffsetsRequestData request = call.request();
         Map<String, Optional<Failure>> denials = new LinkedHashMap<>();
         request.topics()
                 .forEach(topic -> denials.computeIfAbsent(
-                        topic.topicName(), name -> call.caller().refusal(Operation.READ, Resource.topic(name))));
+                        topic.topicName(), name -> call.caller().authorize(Operation.READ, Resource.topic(name))));
         List<String> allowed = denials.keySet().stream()
                 .filter(name -> denials.get(name).isEmpty())
                 .toList();
@@ -206,10 +208,10 @@ public final class ShareOffsetHandlers {
     }
 
     private DeleteShareGroupOffsetsResponseData deleted(
-            Call call, Map<String, Optional<Failure>> denials, QueueTopics outcome) {
-        var answer = new DeleteShareGroupOffsetsResponseData();
+            KafkaRequestContext call, Map<String, Optional<Failure>> denials, QueueTopics outcome) {
+        var response = new DeleteShareGroupOffsetsResponseData();
         if (outcome.error() != ErrorCode.NONE) {
-            answer.setErrorCode(KafkaErrors.code(call.api(), outcome.error())).setErrorMessage(outcome.message());
+            response.setErrorCode(KafkaErrors.code(call.api(), outcome.error())).setErrorMessage(outcome.message());
         }
         denials.forEach((topic, denial) -> {
             var result = new DeleteShareGroupOffsetsResponseTopic()
@@ -222,22 +224,22 @@ public final class ShareOffsetHandlers {
                 result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                         .setErrorMessage("the share group has no offsets of this topic");
             }
-            answer.responses().add(result);
+            response.responses().add(result);
         });
-        return answer;
+        return response;
     }
 
-    private CompletableFuture<QueueReport> command(
-            String queue, String topic, int number, Optional<Failure> denial, QueueCommand command) {
+    private CompletableFuture<QueueAdminResult> command(
+            String queue, String topic, int number, Optional<Failure> denial, QueueAdminCommand command) {
         if (denial.isPresent()) {
             return CompletableFuture.completedFuture(
-                    QueueReport.refused(denial.get().code(), denial.get().message()));
+                    QueueAdminResult.refused(denial.get().code(), denial.get().message()));
         }
         PartitionId partition = cluster.partition(topic, Uuid.ZERO_UUID, number);
         return cluster.image().partition(partition).isPresent()
                 ? queues.command(queue, partition, command)
                 : CompletableFuture.completedFuture(
-                        QueueReport.refused(ErrorCode.UNKNOWN_PARTITION, "there is no such topic or partition"));
+                        QueueAdminResult.refused(ErrorCode.UNKNOWN_PARTITION, "there is no such topic or partition"));
     }
 
     /** A denied caller does not learn whether the topic exists. */
@@ -245,7 +247,7 @@ public final class ShareOffsetHandlers {
         return cluster.image()
                 .topic(topic)
                 .filter(known -> denial.isEmpty())
-                .map(known -> KafkaCluster.uuid(known.id()))
+                .map(known -> KafkaMetadataView.uuid(known.id()))
                 .orElse(Uuid.ZERO_UUID);
     }
 

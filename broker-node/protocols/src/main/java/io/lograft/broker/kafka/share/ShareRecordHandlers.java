@@ -1,16 +1,16 @@
 package io.lograft.broker.kafka.share;
 
 import io.lograft.access.Quota;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.connection.LogSlices;
+import io.lograft.broker.kafka.connection.FetchResponseRecords;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.fetch.FetchMemory;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.BrokerId;
@@ -26,59 +26,67 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 
 /**
- * Handles Kafka's ShareFetch and ShareAcknowledge requests. {@link ShareCall} does the work, and this class builds the
- * responses.
+ * Handles Kafka's ShareFetch and ShareAcknowledge requests. {@link ShareRequestProcessor} does the work, and this class
+ * builds the responses.
  */
 public final class ShareRecordHandlers {
     /** The acquire mode in which {@code MaxRecords} is strict (KIP-1206). */
     static final byte RECORD_LIMIT = 1;
 
     /** The first version that can renew leases (KIP-1222). */
-    private static final int RENEWS = 2;
+    private static final int FIRST_VERSION_WITH_RENEW = 2;
 
     private final Environment environment;
-    private final ShareSessions sessions;
+    private final ShareSessionCache sessions;
 
     /** The parts that all share sessions use. The memory is that of plain fetches. */
     public record Environment(
-            KafkaCluster cluster, QueueCoordination queues, FetchMemory memory, BrokerMetrics metrics) {}
+            KafkaMetadataView cluster, QueueOperations queues, FetchMemory memory, BrokerMetrics metrics) {}
 
     /** A leader hint for a partition. The id is -1 if this broker has no hint. */
     private record Leader(int id, int epoch, Optional<BrokerAddress> address) {
-        static final Leader UNTOLD = new Leader(-1, -1, Optional.empty());
+        static final Leader NO_HINT = new Leader(-1, -1, Optional.empty());
     }
 
     public ShareRecordHandlers(Environment environment) {
         this.environment = environment;
-        this.sessions = new ShareSessions(environment.queues());
+        this.sessions = new ShareSessionCache(environment.queues());
     }
 
-    public void fetch(Call call) {
+    public void fetch(KafkaRequestContext call) {
         ShareFetchRequestData request = call.request();
-        ShareAsk ask = ShareAsk.of(request);
-        call.answerWith(new ShareCall(environment, sessions, call, ask)
+        ShareSessionRequest shareRequest = ShareSessionRequest.of(request);
+        call.answerWith(new ShareRequestProcessor(environment, sessions, call, shareRequest)
                 .fetch(request)
-                .thenApply(outcome -> fetched(call, ask, outcome)));
+                .thenApply(outcome -> fetched(call, shareRequest, outcome)));
     }
 
-    private ShareFetchResponseData fetched(Call call, ShareAsk ask, ShareCall.Outcome outcome) {
-        ShareFetchResponseData answer = new ShareFetchResponseData().setAcquisitionLockTimeoutMs(leaseMs(ask));
+    private ShareFetchResponseData fetched(
+            KafkaRequestContext call, ShareSessionRequest shareRequest, ShareRequestProcessor.Outcome outcome) {
+        ShareFetchResponseData response =
+                new ShareFetchResponseData().setAcquisitionLockTimeoutMs(leaseMs(shareRequest));
         outcome.rejection()
-                .ifPresent(why -> answer.setErrorCode(why.error().code()).setErrorMessage(why.message()));
+                .ifPresent(why -> response.setErrorCode(why.error().code()).setErrorMessage(why.message()));
 
-        Map<PartitionId, Acquired> acquired = new LinkedHashMap<>();
+        Map<PartitionId, QueueAcquireResult> acquired = new LinkedHashMap<>();
         outcome.acquired().forEach(records -> acquired.put(records.partition(), records));
-        outcome.settled().keySet().forEach(id -> acquired.putIfAbsent(id, Acquired.refused(id, ErrorCode.NONE, "")));
-        acquired.forEach(
-                (id, records) -> add(answer, call, records, outcome.settled().getOrDefault(id, Settled.OK)));
+        outcome.settled()
+                .keySet()
+                .forEach(id -> acquired.putIfAbsent(id, QueueAcquireResult.refused(id, ErrorCode.NONE, "")));
+        acquired.forEach((id, records) ->
+                add(response, call, records, outcome.settled().getOrDefault(id, QueueSettleResult.OK)));
 
-        int bytes = LogSlices.bytesIn(answer);
+        int bytes = FetchResponseRecords.bytesIn(response);
         environment.metrics().fetched(bytes);
         call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);
-        return answer;
+        return response;
     }
 
-    private void add(ShareFetchResponseData answer, Call call, Acquired acquired, Settled settled) {
+    private void add(
+            ShareFetchResponseData response,
+            KafkaRequestContext call,
+            QueueAcquireResult acquired,
+            QueueSettleResult settled) {
         PartitionId id = acquired.partition();
         Leader leader = leader(call, id, acquired.error() == ErrorCode.NONE ? settled.error() : acquired.error());
         var partition = new ShareFetchResponseData.PartitionData()
@@ -90,8 +98,8 @@ public final class ShareRecordHandlers {
                 .setCurrentLeader(new ShareFetchResponseData.LeaderIdAndEpoch()
                         .setLeaderId(leader.id())
                         .setLeaderEpoch(leader.epoch()))
-                .setRecords(new LogSlices(acquired.batches(), acquired.sizeBytes()));
-        for (LeasedSpan span : acquired.spans()) {
+                .setRecords(new FetchResponseRecords(acquired.batches(), acquired.sizeBytes()));
+        for (QueueLeasedRange span : acquired.ranges()) {
             partition
                     .acquiredRecords()
                     .add(new ShareFetchResponseData.AcquiredRecords()
@@ -100,14 +108,14 @@ public final class ShareRecordHandlers {
                             .setDeliveryCount((short) Math.min(span.attempt(), Short.MAX_VALUE)));
         }
 
-        Uuid topic = KafkaCluster.uuid(id.topic());
-        if (answer.responses().find(topic) == null) {
-            answer.responses().add(new ShareFetchResponseData.ShareFetchableTopicResponse().setTopicId(topic));
+        Uuid topic = KafkaMetadataView.uuid(id.topic());
+        if (response.responses().find(topic) == null) {
+            response.responses().add(new ShareFetchResponseData.ShareFetchableTopicResponse().setTopicId(topic));
         }
-        answer.responses().find(topic).partitions().add(partition);
+        response.responses().find(topic).partitions().add(partition);
         leader.address()
-                .filter(address -> answer.nodeEndpoints().find(leader.id()) == null)
-                .ifPresent(address -> answer.nodeEndpoints()
+                .filter(address -> response.nodeEndpoints().find(leader.id()) == null)
+                .ifPresent(address -> response.nodeEndpoints()
                         .add(new ShareFetchResponseData.NodeEndpoint()
                                 .setNodeId(leader.id())
                                 .setHost(address.host())
@@ -115,28 +123,34 @@ public final class ShareRecordHandlers {
                                 .setRack(rack(leader))));
     }
 
-    public void acknowledge(Call call) {
-        ShareAsk ask = ShareAsk.of(call.<ShareAcknowledgeRequestData>request());
-        call.answerWith(new ShareCall(environment, sessions, call, ask)
+    public void acknowledge(KafkaRequestContext call) {
+        ShareSessionRequest shareRequest = ShareSessionRequest.of(call.<ShareAcknowledgeRequestData>request());
+        call.answerWith(new ShareRequestProcessor(environment, sessions, call, shareRequest)
                 .acknowledge()
                 .thenApply(outcome -> {
-                    ShareAcknowledgeResponseData answer = new ShareAcknowledgeResponseData()
-                            .setAcquisitionLockTimeoutMs(call.version() >= RENEWS ? leaseMs(ask) : 0);
+                    ShareAcknowledgeResponseData response = new ShareAcknowledgeResponseData()
+                            .setAcquisitionLockTimeoutMs(
+                                    call.version() >= FIRST_VERSION_WITH_RENEW ? leaseMs(shareRequest) : 0);
                     outcome.rejection()
                             .ifPresent(why ->
-                                    answer.setErrorCode(why.error().code()).setErrorMessage(why.message()));
-                    outcome.settled().forEach((id, settled) -> add(answer, call, id, settled));
-                    return answer;
+                                    response.setErrorCode(why.error().code()).setErrorMessage(why.message()));
+                    outcome.settled().forEach((id, settled) -> add(response, call, id, settled));
+                    return response;
                 }));
     }
 
-    private void add(ShareAcknowledgeResponseData answer, Call call, PartitionId id, Settled settled) {
+    private void add(
+            ShareAcknowledgeResponseData response,
+            KafkaRequestContext call,
+            PartitionId id,
+            QueueSettleResult settled) {
         Leader leader = leader(call, id, settled.error());
-        Uuid topic = KafkaCluster.uuid(id.topic());
-        if (answer.responses().find(topic) == null) {
-            answer.responses().add(new ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse().setTopicId(topic));
+        Uuid topic = KafkaMetadataView.uuid(id.topic());
+        if (response.responses().find(topic) == null) {
+            response.responses()
+                    .add(new ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse().setTopicId(topic));
         }
-        answer.responses()
+        response.responses()
                 .find(topic)
                 .partitions()
                 .add(new ShareAcknowledgeResponseData.PartitionData()
@@ -147,8 +161,8 @@ public final class ShareRecordHandlers {
                                 .setLeaderId(leader.id())
                                 .setLeaderEpoch(leader.epoch())));
         leader.address()
-                .filter(address -> answer.nodeEndpoints().find(leader.id()) == null)
-                .ifPresent(address -> answer.nodeEndpoints()
+                .filter(address -> response.nodeEndpoints().find(leader.id()) == null)
+                .ifPresent(address -> response.nodeEndpoints()
                         .add(new ShareAcknowledgeResponseData.NodeEndpoint()
                                 .setNodeId(leader.id())
                                 .setHost(address.host())
@@ -160,17 +174,17 @@ public final class ShareRecordHandlers {
         return environment.cluster().rack(new BrokerId(leader.id()));
     }
 
-    private int leaseMs(ShareAsk ask) {
-        return ask.mistake().isPresent()
+    private int leaseMs(ShareSessionRequest shareRequest) {
+        return shareRequest.validationError().isPresent()
                 ? 0
-                : environment.queues().setting(ask.key().group(), QueueSettingTable.SHARE_LEASE);
+                : environment.queues().setting(shareRequest.key().group(), QueueSettingTable.SHARE_LEASE);
     }
 
-    private Leader leader(Call call, PartitionId id, ErrorCode error) {
+    private Leader leader(KafkaRequestContext call, PartitionId id, ErrorCode error) {
         if (error != ErrorCode.NOT_LEADER) {
-            return Leader.UNTOLD;
+            return Leader.NO_HINT;
         }
-        KafkaCluster cluster = environment.cluster();
+        KafkaMetadataView cluster = environment.cluster();
         return cluster.image()
                 .partition(id)
                 .filter(partition -> partition.hasLeader() && !partition.isLedBy(cluster.self()))
@@ -180,6 +194,6 @@ public final class ShareRecordHandlers {
                         cluster.address(
                                 new BrokerId(partition.leader()),
                                 call.connection().listener())))
-                .orElse(Leader.UNTOLD);
+                .orElse(Leader.NO_HINT);
     }
 }

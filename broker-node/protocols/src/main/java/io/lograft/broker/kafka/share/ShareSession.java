@@ -1,6 +1,6 @@
 package io.lograft.broker.kafka.share;
 
-import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -38,7 +38,7 @@ final class ShareSession {
         return connection;
     }
 
-    boolean belongsTo(Call call) {
+    boolean belongsTo(KafkaRequestContext call) {
         return call.connection().number() == connection;
     }
 
@@ -64,7 +64,7 @@ final class ShareSession {
         return List.copyOf(partitions);
     }
 
-    synchronized void noteServed(TopicId topic) {
+    synchronized void markServed(TopicId topic) {
         served.add(topic);
     }
 

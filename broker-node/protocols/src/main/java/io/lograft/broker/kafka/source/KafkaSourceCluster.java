@@ -1,13 +1,13 @@
 package io.lograft.broker.kafka.source;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.kafka.mapping.AccessExport;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.kafka.mapping.AclAndUserExportCodec;
 import io.lograft.broker.kafka.security.AclHandlers;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -62,47 +62,50 @@ public final class KafkaSourceCluster implements SourceCluster {
     private static final Set<ResourceType> COPIED_RESOURCES =
             Set.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
 
-    private final SourceConnections connections;
+    private final MirrorSourceConnections connections;
     private final List<Node> bootstrap;
     private final boolean hasTls;
     private Map<Integer, Node> brokers = Map.of();
 
-    /** Connects on first use. Throws {@link RefusedException} if the content of the source's file cannot be used. */
+    /**
+     * Connects on first use. Throws {@link RequestFailedException} if the content of the source's file cannot be used.
+     */
     public KafkaSourceCluster(Mirror.Source source, Map<String, String> configFile) {
-        SourceProperties properties = new SourceProperties(source, configFile);
+        MirrorSourceClientConfig properties = new MirrorSourceClientConfig(source, configFile);
         bootstrap = properties.bootstrap();
         hasTls = properties.hasTls();
-        connections = new SourceConnections(properties);
+        connections = new MirrorSourceConnections(properties);
     }
 
     @Override
-    public CompletableFuture<SourceView> view() {
+    public CompletableFuture<SourceClusterMetadata> view() {
         return view(MetadataRequest.Builder.allTopics());
     }
 
     @Override
-    public CompletableFuture<SourceView> view(Collection<String> topics) {
+    public CompletableFuture<SourceClusterMetadata> view(Collection<String> topics) {
         return view(new MetadataRequest.Builder(List.copyOf(topics), false));
     }
 
     /** Requests metadata from one broker after another: first the bootstrap addresses, then the discovered brokers. */
-    private CompletableFuture<SourceView> view(MetadataRequest.Builder request) {
+    private CompletableFuture<SourceClusterMetadata> view(MetadataRequest.Builder request) {
         List<Node> others = Stream.concat(bootstrap.stream().skip(1), brokers.values().stream())
                 .toList();
         CompletableFuture<MetadataResponse> answer =
-                connections.ask(bootstrap.getFirst(), request, MetadataResponse.class);
+                connections.sendRequest(bootstrap.getFirst(), request, MetadataResponse.class);
         for (Node node : others) {
-            answer = answer.exceptionallyCompose(failure -> connections.ask(node, request, MetadataResponse.class));
+            answer = answer.exceptionallyCompose(
+                    failure -> connections.sendRequest(node, request, MetadataResponse.class));
         }
         return answer.thenApply(this::viewOf);
     }
 
-    private SourceView viewOf(MetadataResponse response) {
+    private SourceClusterMetadata viewOf(MetadataResponse response) {
         if (response.brokersById().isEmpty() || response.clusterId() == null) {
             throw MirrorFailures.ofSource("the source names no broker or no cluster id; it may still be starting");
         }
         brokers = new TreeMap<>(response.brokersById());
-        SortedMap<String, SourceView.Topic> topics = new TreeMap<>();
+        SortedMap<String, SourceClusterMetadata.Topic> topics = new TreeMap<>();
         Map<String, String> refusals = new HashMap<>();
         for (MetadataResponseTopic topic : response.data().topics()) {
             Errors error = Errors.forCode(topic.errorCode());
@@ -112,35 +115,36 @@ public final class KafkaSourceCluster implements SourceCluster {
                 refusals.put(topic.name(), refusal(error, "topic " + topic.name()));
             }
         }
-        return new SourceView(response.clusterId(), List.copyOf(brokers.keySet()), topics, refusals);
+        return new SourceClusterMetadata(response.clusterId(), List.copyOf(brokers.keySet()), topics, refusals);
     }
 
-    private static SourceView.Topic topicOf(MetadataResponseTopic topic, boolean hasEpochs) {
-        List<SourceView.Leader> leaders =
-                new ArrayList<>(Collections.nCopies(topic.partitions().size(), SourceView.Leader.NONE));
+    private static SourceClusterMetadata.Topic topicOf(MetadataResponseTopic topic, boolean hasEpochs) {
+        List<SourceClusterMetadata.Leader> leaders =
+                new ArrayList<>(Collections.nCopies(topic.partitions().size(), SourceClusterMetadata.Leader.NONE));
         topic.partitions()
                 .forEach(partition -> leaders.set(
                         partition.partitionIndex(),
-                        new SourceView.Leader(partition.leaderId(), hasEpochs ? partition.leaderEpoch() : -1)));
+                        new SourceClusterMetadata.Leader(
+                                partition.leaderId(), hasEpochs ? partition.leaderEpoch() : -1)));
         TopicId id = new TopicId(
                 topic.topicId().getMostSignificantBits(), topic.topicId().getLeastSignificantBits());
-        return new SourceView.Topic(topic.name(), id, topic.isInternal(), leaders);
+        return new SourceClusterMetadata.Topic(topic.name(), id, topic.isInternal(), leaders);
     }
 
     @Override
-    public CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(
+    public CompletableFuture<Map<TopicPartition, MirrorFetchResult>> fetch(
             int broker, List<Read> reads, int waitMs, int bytesMax) {
-        SourceFetch fetch = new SourceFetch(reads, waitMs, bytesMax);
-        return ask(broker, fetch, FetchResponse.class)
-                .thenCompose(response -> withLogStarts(broker, fetch.answers(response)))
+        MirrorFetchRequest fetch = new MirrorFetchRequest(reads, waitMs, bytesMax);
+        return sendRequest(broker, fetch, FetchResponse.class)
+                .thenCompose(response -> withLogStarts(broker, fetch.results(response)))
                 .exceptionally(failure ->
                         fetch.allUnavailable(MirrorFailures.of(failure).getMessage()));
     }
 
-    private CompletableFuture<Map<TopicPartition, SourceAnswer>> withLogStarts(
-            int broker, Map<TopicPartition, SourceAnswer> answers) {
+    private CompletableFuture<Map<TopicPartition, MirrorFetchResult>> withLogStarts(
+            int broker, Map<TopicPartition, MirrorFetchResult> answers) {
         List<TopicPartition> outside = answers.keySet().stream()
-                .filter(partition -> answers.get(partition) instanceof SourceAnswer.OutOfRange)
+                .filter(partition -> answers.get(partition) instanceof MirrorFetchResult.OutOfRange)
                 .toList();
         if (outside.isEmpty()) {
             return CompletableFuture.completedFuture(answers);
@@ -149,8 +153,8 @@ public final class KafkaSourceCluster implements SourceCluster {
             outside.forEach(partition -> answers.put(
                     partition,
                     failure == null
-                            ? new SourceAnswer.OutOfRange(starts.get(partition))
-                            : new SourceAnswer.Unavailable(
+                            ? new MirrorFetchResult.OutOfRange(starts.get(partition))
+                            : new MirrorFetchResult.Unavailable(
                                     MirrorFailures.of(failure).getMessage())));
             return answers;
         });
@@ -174,7 +178,7 @@ public final class KafkaSourceCluster implements SourceCluster {
                                 ? IsolationLevel.READ_COMMITTED
                                 : IsolationLevel.READ_UNCOMMITTED)
                 .setTargetTimes(List.copyOf(topics.values()));
-        return ask(broker, request, ListOffsetsResponse.class).thenApply(response -> {
+        return sendRequest(broker, request, ListOffsetsResponse.class).thenApply(response -> {
             Map<TopicPartition, Long> offsets = new TreeMap<>();
             response.topics()
                     .forEach(topic -> topic.partitions().forEach(answer -> {
@@ -194,7 +198,10 @@ public final class KafkaSourceCluster implements SourceCluster {
         Map<String, Settings> found = new HashMap<>();
         topics.forEach(topic -> found.put(topic, new Settings(Map.of(), Set.of(), "the source leaves them out")));
         return inParts(List.copyOf(topics), TOPICS_PER_REQUEST, part -> {
-                    return ask(broker, describing(ConfigResource.Type.TOPIC.id(), part), DescribeConfigsResponse.class)
+                    return sendRequest(
+                                    broker,
+                                    describing(ConfigResource.Type.TOPIC.id(), part),
+                                    DescribeConfigsResponse.class)
                             .thenAccept(response -> response.data()
                                     .results()
                                     .forEach(result -> found.replace(result.resourceName(), settingsOf(result))));
@@ -239,39 +246,46 @@ public final class KafkaSourceCluster implements SourceCluster {
                                 (value.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE).id()));
         IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
-        return ask(broker, new IncrementalAlterConfigsRequest.Builder(request), IncrementalAlterConfigsResponse.class)
+        return sendRequest(
+                        broker,
+                        new IncrementalAlterConfigsRequest.Builder(request),
+                        IncrementalAlterConfigsResponse.class)
                 .thenAccept(response -> response.data()
                         .responses()
                         .forEach(result ->
                                 checkAltered(result.errorCode(), "a change of " + key + " of topic " + topic)));
     }
 
-    private static void checkAltered(short errorCode, String asked) {
+    private static void checkAltered(short errorCode, String subject) {
         Errors error = Errors.forCode(errorCode);
-        boolean mayPass = error.exception() instanceof RetriableException && error != Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        if (error != Errors.NONE && !mayPass) {
-            throw new RefusedException(ErrorCode.POLICY_VIOLATION, refusal(error, asked));
+        boolean isTransient =
+                error.exception() instanceof RetriableException && error != Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        if (error != Errors.NONE && !isTransient) {
+            throw new RequestFailedException(ErrorCode.POLICY_VIOLATION, refusal(error, subject));
         }
-        check(errorCode, asked);
+        check(errorCode, subject);
     }
 
     @Override
     public CompletableFuture<Map<String, GroupState>> groups(int broker, Predicate<String> selected) {
-        return node(broker).thenCompose(node -> new SourceGroups(connections, node).read(selected));
+        return node(broker).thenCompose(node -> new MirrorGroupOffsetReader(connections, node).read(selected));
     }
 
     @Override
     public CompletableFuture<Map<String, GroupState>> queues(int broker, Map<String, GroupState> listed) {
-        return node(broker).thenCompose(node -> new SourceQueues(connections, node).read(listed));
+        return node(broker).thenCompose(node -> new MirrorShareGroupReader(connections, node).read(listed));
     }
 
     @Override
     public CompletableFuture<List<AccessEntry>> users(int broker) {
         if (!hasTls) {
-            return CompletableFuture.failedFuture(new RefusedException(
+            return CompletableFuture.failedFuture(new RequestFailedException(
                     ErrorCode.INVALID_CONFIG, "users are copied only over TLS, which needs --from-config"));
         }
-        return ask(broker, describing(AccessExport.RESOURCE_TYPE, List.of("")), DescribeConfigsResponse.class)
+        return sendRequest(
+                        broker,
+                        describing(AclAndUserExportCodec.RESOURCE_TYPE, List.of("")),
+                        DescribeConfigsResponse.class)
                 .thenApply(response -> usersOf(response.data().results()));
     }
 
@@ -285,7 +299,7 @@ public final class KafkaSourceCluster implements SourceCluster {
                             + ". It must be a Lograft 0.5.0 or later, where the mirror's user has an ACL for alter on the cluster");
         }
         try {
-            return AccessExport.read(results.getFirst().configs());
+            return AclAndUserExportCodec.read(results.getFirst().configs());
         } catch (IllegalArgumentException unknownHere) {
             throw MirrorFailures.ofSource("the source's users have no form here: " + unknownHere.getMessage());
         }
@@ -293,7 +307,7 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     @Override
     public CompletableFuture<Acls> acls(int broker) {
-        return ask(broker, new DescribeAclsRequest.Builder(AclBindingFilter.ANY), DescribeAclsResponse.class)
+        return sendRequest(broker, new DescribeAclsRequest.Builder(AclBindingFilter.ANY), DescribeAclsResponse.class)
                 .thenApply(response -> {
                     check(response.data().errorCode(), "the list of ACLs");
                     Acls acls = new Acls(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -313,8 +327,8 @@ public final class KafkaSourceCluster implements SourceCluster {
                 });
     }
 
-    private <R> CompletableFuture<R> ask(int broker, AbstractRequest.Builder<?> request, Class<R> type) {
-        return node(broker).thenCompose(node -> connections.ask(node, request, type));
+    private <R> CompletableFuture<R> sendRequest(int broker, AbstractRequest.Builder<?> request, Class<R> type) {
+        return node(broker).thenCompose(node -> connections.sendRequest(node, request, type));
     }
 
     private CompletableFuture<Node> node(int broker) {
@@ -326,23 +340,23 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     /** Queries the items in consecutive chunks, so that no response is too large. */
     static <T> CompletableFuture<Void> inParts(
-            List<T> items, int partSize, Function<List<T>, CompletableFuture<Void>> ask) {
+            List<T> items, int partSize, Function<List<T>, CompletableFuture<Void>> query) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (int from = 0; from < items.size(); from += partSize) {
             List<T> part = items.subList(from, Math.min(items.size(), from + partSize));
-            done = done.thenCompose(before -> ask.apply(part));
+            done = done.thenCompose(before -> query.apply(part));
         }
         return done;
     }
 
-    static void check(short errorCode, String asked) {
+    static void check(short errorCode, String subject) {
         if (errorCode != Errors.NONE.code()) {
-            throw MirrorFailures.ofSource(refusal(Errors.forCode(errorCode), asked));
+            throw MirrorFailures.ofSource(refusal(Errors.forCode(errorCode), subject));
         }
     }
 
-    private static String refusal(Errors error, String asked) {
-        return "the source refuses " + asked + " with " + error;
+    private static String refusal(Errors error, String subject) {
+        return "the source refuses " + subject + " with " + error;
     }
 
     @Override

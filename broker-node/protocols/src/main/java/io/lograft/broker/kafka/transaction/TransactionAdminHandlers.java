@@ -4,16 +4,16 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.group.TopicPattern;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.mapping.KafkaFields;
-import io.lograft.broker.participant.Participant;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionOverview;
+import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
-import io.lograft.broker.transaction.TransactionSearch;
-import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.transaction.TransactionListFilter;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
@@ -48,31 +48,31 @@ import org.apache.kafka.common.protocol.Errors;
 public final class TransactionAdminHandlers {
     /** Kafka's names of states. No transaction is ever in the last two here. */
     private static final Set<String> STATES = Stream.concat(
-                    Stream.of(TransactionOverview.State.values()).map(TransactionOverview.State::label),
+                    Stream.of(TransactionalIdOverview.State.values()).map(TransactionalIdOverview.State::label),
                     Stream.of("PrepareEpochFence", "Dead"))
             .collect(Collectors.toUnmodifiableSet());
 
     private static final Set<String> IDLE_STATES = Set.of(
-            TransactionOverview.State.EMPTY.label(),
-            TransactionOverview.State.COMPLETE_COMMIT.label(),
-            TransactionOverview.State.COMPLETE_ABORT.label());
+            TransactionalIdOverview.State.EMPTY.label(),
+            TransactionalIdOverview.State.COMPLETE_COMMIT.label(),
+            TransactionalIdOverview.State.COMPLETE_ABORT.label());
 
-    private final KafkaCluster cluster;
-    private final TransactionCoordination transactions;
+    private final KafkaMetadataView cluster;
+    private final TransactionCoordinatorService transactions;
 
-    public TransactionAdminHandlers(KafkaCluster cluster, TransactionCoordination transactions) {
+    public TransactionAdminHandlers(KafkaMetadataView cluster, TransactionCoordinatorService transactions) {
         this.cluster = cluster;
         this.transactions = transactions;
     }
 
     /** Lists the ids that are coordinated here, and that the caller may see. */
-    public void list(Call call) {
+    public void list(KafkaRequestContext call) {
         ListTransactionsRequestData request = call.request();
         ListTransactionsResponseData response = new ListTransactionsResponseData()
                 .setUnknownStateFilters(request.stateFilters().stream()
                         .filter(state -> !STATES.contains(state))
                         .toList());
-        if (TopicPattern.mistake(KafkaFields.orEmpty(request.transactionalIdPattern()))
+        if (TopicPattern.validationError(KafkaProtocolConstants.orEmpty(request.transactionalIdPattern()))
                 .isPresent()) {
             call.answer(response.setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code()));
             return;
@@ -87,18 +87,18 @@ public final class TransactionAdminHandlers {
     }
 
     /** A client would ask again for ever if a listing that is too long got a retriable code. */
-    private static short listingError(Call call, Throwable failure) {
+    private static short listingError(KafkaRequestContext call, Throwable failure) {
         return FutureErrors.unwrap(failure) instanceof IllegalArgumentException
                 ? Errors.INVALID_REQUEST.code()
                 : KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
 
-    private static TransactionSearch search(ListTransactionsRequestData request, Caller caller) {
+    private static TransactionListFilter search(ListTransactionsRequestData request, Caller caller) {
         Set<String> states = Set.copyOf(request.stateFilters());
-        String pattern = KafkaFields.orEmpty(request.transactionalIdPattern());
+        String pattern = KafkaProtocolConstants.orEmpty(request.transactionalIdPattern());
         Predicate<String> ids = pattern.isEmpty() ? any -> true : TopicPattern.matcher(pattern);
         long nowMs = System.currentTimeMillis();
-        Predicate<TransactionOverview> filter =
+        Predicate<TransactionalIdOverview> filter =
                 each -> (states.isEmpty() || states.contains(each.state().label()))
                         && (request.durationFilter() < 0
                                 || (each.startedAtMs() >= 0 && nowMs - each.startedAtMs() > request.durationFilter()))
@@ -106,20 +106,20 @@ public final class TransactionAdminHandlers {
                         && caller.may(Operation.DESCRIBE, Resource.transactionalId(each.transactionalId()));
         boolean isOpenOnly =
                 request.durationFilter() >= 0 || (!states.isEmpty() && Collections.disjoint(states, IDLE_STATES));
-        return new TransactionSearch(isOpenOnly, new HashSet<>(request.producerIdFilters()), filter);
+        return new TransactionListFilter(isOpenOnly, new HashSet<>(request.producerIdFilters()), filter);
     }
 
-    private static ListTransactionsResponseData.TransactionState listed(TransactionOverview transaction) {
+    private static ListTransactionsResponseData.TransactionState listed(TransactionalIdOverview transaction) {
         return new ListTransactionsResponseData.TransactionState()
                 .setTransactionalId(transaction.transactionalId())
                 .setProducerId(transaction.producer().producerId())
                 .setTransactionState(transaction.state().label());
     }
 
-    public void describe(Call call) {
+    public void describe(KafkaRequestContext call) {
         DescribeTransactionsRequestData request = call.request();
         // An id that is named again would repeat all its partitions.
-        call.answerWith(Call.all(
+        call.answerWith(KafkaRequestContext.all(
                 request.transactionalIds().stream()
                         .distinct()
                         .map(id -> transactions.describe(id).thenApply(reply -> described(call, id, reply)))
@@ -127,49 +127,50 @@ public final class TransactionAdminHandlers {
                 all -> new DescribeTransactionsResponseData().setTransactionStates(all)));
     }
 
-    private DescribeTransactionsResponseData.TransactionState described(Call call, String id, TransactionReply reply) {
-        DescribeTransactionsResponseData.TransactionState answer =
+    private DescribeTransactionsResponseData.TransactionState described(
+            KafkaRequestContext call, String id, TransactionReply reply) {
+        DescribeTransactionsResponseData.TransactionState result =
                 new DescribeTransactionsResponseData.TransactionState()
                         .setTransactionalId(id)
                         .setErrorCode(TransactionHandlers.code(call, reply));
-        if (!(reply instanceof TransactionReply.Described(TransactionOverview transaction))) {
-            return answer;
+        if (!(reply instanceof TransactionReply.Described(TransactionalIdOverview transaction))) {
+            return result;
         }
-        for (Participant participant : transaction.participants()) {
-            if (participant instanceof Participant.Partition(PartitionId partition)) {
+        for (TransactionParticipant participant : transaction.participants()) {
+            if (participant instanceof TransactionParticipant.Partition(PartitionId partition)) {
                 cluster.image()
                         .topic(partition.topic())
                         .map(TopicImage::name)
                         .filter(call.caller()::maySee)
-                        .ifPresent(name -> topicOf(answer, name).partitions().add(partition.partition()));
+                        .ifPresent(name -> topicOf(result, name).partitions().add(partition.partition()));
             }
         }
-        return answer.setTransactionState(transaction.state().label())
+        return result.setTransactionState(transaction.state().label())
                 .setTransactionTimeoutMs(transaction.timeoutMs())
                 .setTransactionStartTimeMs(transaction.startedAtMs())
                 .setProducerId(transaction.producer().producerId())
                 .setProducerEpoch(transaction.producer().epoch());
     }
 
-    private static TopicData topicOf(DescribeTransactionsResponseData.TransactionState answer, String name) {
-        if (answer.topics().find(name) == null) {
-            answer.topics().add(new TopicData().setTopic(name));
+    private static TopicData topicOf(DescribeTransactionsResponseData.TransactionState result, String name) {
+        if (result.topics().find(name) == null) {
+            result.topics().add(new TopicData().setTopic(name));
         }
-        return answer.topics().find(name);
+        return result.topics().find(name);
     }
 
     /**
      * Serves WriteTxnMarkers, but only as an operator's abort. A manual commit could break a transaction's atomicity.
      */
-    public void abort(Call call) {
+    public void abort(KafkaRequestContext call) {
         WriteTxnMarkersRequestData request = call.request();
-        call.answerWith(Call.all(
+        call.answerWith(KafkaRequestContext.all(
                 request.markers().stream().map(marker -> abort(call, marker)).toList(),
                 all -> new WriteTxnMarkersResponseData().setMarkers(all)));
     }
 
-    private CompletableFuture<WritableTxnMarkerResult> abort(Call call, WritableTxnMarker marker) {
-        return Call.all(
+    private CompletableFuture<WritableTxnMarkerResult> abort(KafkaRequestContext call, WritableTxnMarker marker) {
+        return KafkaRequestContext.all(
                 marker.topics().stream()
                         .map(topic -> abort(call, marker, topic))
                         .toList(),
@@ -179,7 +180,7 @@ public final class TransactionAdminHandlers {
     }
 
     private CompletableFuture<WritableTxnMarkerTopicResult> abort(
-            Call call, WritableTxnMarker marker, WritableTxnMarkerTopic topic) {
+            KafkaRequestContext call, WritableTxnMarker marker, WritableTxnMarkerTopic topic) {
         ProducerEpoch producer = new ProducerEpoch(marker.producerId(), marker.producerEpoch());
         List<CompletableFuture<WritableTxnMarkerPartitionResult>> results = new ArrayList<>();
         for (int number : topic.partitionIndexes()) {
@@ -192,7 +193,7 @@ public final class TransactionAdminHandlers {
                     .setPartitionIndex(number)
                     .setErrorCode(code)));
         }
-        return Call.all(
+        return KafkaRequestContext.all(
                 results,
                 all -> new WritableTxnMarkerTopicResult().setName(topic.name()).setPartitions(all));
     }

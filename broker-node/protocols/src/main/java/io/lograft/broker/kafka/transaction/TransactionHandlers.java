@@ -2,14 +2,14 @@ package io.lograft.broker.kafka.transaction;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.kafka.connection.Call;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.mapping.KafkaFields;
-import io.lograft.broker.participant.Participant;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
-import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -37,17 +37,17 @@ import org.apache.kafka.common.protocol.Errors;
  * AddOffsetsToTxn and EndTxn.
  */
 public final class TransactionHandlers {
-    private final KafkaCluster cluster;
-    private final TransactionCoordination transactions;
-    private final TransactionRefusals refusals = new TransactionRefusals();
+    private final KafkaMetadataView cluster;
+    private final TransactionCoordinatorService transactions;
+    private final TransactionRejectionReporter refusals = new TransactionRejectionReporter();
 
-    public TransactionHandlers(KafkaCluster cluster, TransactionCoordination transactions) {
+    public TransactionHandlers(KafkaMetadataView cluster, TransactionCoordinatorService transactions) {
         this.cluster = cluster;
         this.transactions = transactions;
     }
 
     /** Handles an InitProducerId request that has a transactional id. */
-    public void init(Call call) {
+    public void init(KafkaRequestContext call) {
         InitProducerIdRequestData request = call.request();
         Optional<ProducerEpoch> present = request.producerId() < 0
                 ? Optional.empty()
@@ -69,19 +69,19 @@ public final class TransactionHandlers {
     }
 
     /** Adds all partitions or none, as clients expect. */
-    public void addPartitions(Call call) {
+    public void addPartitions(KafkaRequestContext call) {
         AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
-        if (call.version() >= KafkaFields.ADDS_OF_BROKERS) {
+        if (call.version() >= KafkaProtocolConstants.BROKER_ADD_PARTITIONS_VERSION) {
             call.answer(response.setErrorCode(Errors.INVALID_REQUEST.code()));
             return;
         }
         AddPartitionsToTxnRequestData request = call.request();
-        List<Participant> participants = new ArrayList<>();
+        List<TransactionParticipant> participants = new ArrayList<>();
         List<AddPartitionsToTxnPartitionResult> accepted = new ArrayList<>();
         boolean isAnyRefused = false;
         for (AddPartitionsToTxnTopic topic : request.v3AndBelowTopics()) {
             AddPartitionsToTxnTopicResult results = new AddPartitionsToTxnTopicResult().setName(topic.name());
-            Optional<Failure> denial = call.caller().refusal(Operation.WRITE, Resource.topic(topic.name()));
+            Optional<Failure> denial = call.caller().authorize(Operation.WRITE, Resource.topic(topic.name()));
             Optional<TopicImage> known = cluster.image().topic(topic.name());
             for (int number : topic.partitions()) {
                 AddPartitionsToTxnPartitionResult result =
@@ -95,7 +95,7 @@ public final class TransactionHandlers {
                             call.api(), denial.map(Failure::code).orElse(ErrorCode.UNKNOWN_PARTITION)));
                 } else {
                     accepted.add(result);
-                    participants.add(new Participant.Partition(
+                    participants.add(new TransactionParticipant.Partition(
                             new PartitionId(known.orElseThrow().id(), number)));
                 }
             }
@@ -117,25 +117,25 @@ public final class TransactionHandlers {
         }));
     }
 
-    public void addOffsets(Call call) {
+    public void addOffsets(KafkaRequestContext call) {
         AddOffsetsToTxnRequestData request = call.request();
         call.answerWith(transactions
                 .add(
                         request.transactionalId(),
                         new ProducerEpoch(request.producerId(), request.producerEpoch()),
-                        List.of(new Participant.Group(request.groupId())),
+                        List.of(new TransactionParticipant.Group(request.groupId())),
                         call.connection().number())
                 .thenApply(reply -> new AddOffsetsToTxnResponseData().setErrorCode(code(call, reply))));
     }
 
-    public void end(Call call) {
+    public void end(KafkaRequestContext call) {
         EndTxnRequestData request = call.request();
         transactions
                 .end(
                         request.transactionalId(),
                         new ProducerEpoch(request.producerId(), request.producerEpoch()),
                         request.committed() ? Outcome.COMMIT : Outcome.ABORT,
-                        KafkaFields.flow(call.api(), call.version()),
+                        KafkaProtocolConstants.flow(call.api(), call.version()),
                         call.connection().number())
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {
@@ -159,7 +159,7 @@ public final class TransactionHandlers {
                 : new ProducerEpoch(-1, (short) -1);
     }
 
-    static short code(Call call, TransactionReply reply) {
+    static short code(KafkaRequestContext call, TransactionReply reply) {
         return reply instanceof TransactionReply.Refused refused
                 ? KafkaErrors.inVersion(call.api(), call.version(), KafkaErrors.code(call.api(), refused.code()))
                 : Errors.NONE.code();

@@ -6,15 +6,15 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.api.RecordingClient;
-import io.lograft.broker.api.deletion.RecordDeletions;
-import io.lograft.broker.api.leadership.AssignmentOperations;
+import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
 import io.lograft.broker.api.leadership.FencingHistory;
 import io.lograft.broker.api.leadership.LeadershipOperations;
+import io.lograft.broker.api.leadership.ReassignmentOperations;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.service.LeaderDeletions;
-import io.lograft.broker.service.PartitionChanges;
-import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.broker.service.RecordDeletionService;
+import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.ElectionKind;
@@ -75,7 +75,7 @@ final class AdminServiceApiTest {
     private final AdminServiceApi api = new AdminServiceApi(
             cluster,
             cluster,
-            new TopicChanges(cluster, DEFAULTS, cluster::image),
+            new TopicAdminService(cluster, DEFAULTS, cluster::image),
             new QuorumAdmin(
                     new QuorumReader(
                             new Facts(), leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
@@ -83,11 +83,12 @@ final class AdminServiceApiTest {
                             VoterAddress.parse("1@a:7401"),
                             (broker.value() == 2 ? "ba9876543210" : "0123456789ab") + "c".repeat(20)))),
                     this::change),
-            new LeadershipOperations(cluster, cluster, new PartitionChanges(cluster, cluster), new FencingHistory()),
-            new AssignmentOperations(new PartitionChanges(cluster, cluster)),
-            new RecordDeletions(
+            new LeadershipOperations(
+                    cluster, cluster, new PartitionAdminService(cluster, cluster), new FencingHistory()),
+            new ReassignmentOperations(new PartitionAdminService(cluster, cluster)),
+            new GrpcDeleteRecordsHandler(
                     cluster,
-                    new LeaderDeletions(
+                    new RecordDeletionService(
                             cluster,
                             new PartitionRegistry(),
                             new NothingElse(),
@@ -299,7 +300,7 @@ final class AdminServiceApiTest {
         return new QuorumStatus.VoterStatus(voter, matchIndex, matchIndex, 5);
     }
 
-    private final class Facts implements QuorumReader.Facts {
+    private final class Facts implements QuorumReader.LocalState {
         @Override
         public BrokerId self() {
             return cluster.self();

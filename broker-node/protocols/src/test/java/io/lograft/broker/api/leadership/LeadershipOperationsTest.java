@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.RecordingClient;
-import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -27,7 +27,7 @@ final class LeadershipOperationsTest {
     private final ClusterFixture cluster = new ClusterFixture();
     private final FencingHistory history = new FencingHistory();
     private final LeadershipOperations operations =
-            new LeadershipOperations(cluster, cluster, new PartitionChanges(cluster, cluster), history);
+            new LeadershipOperations(cluster, cluster, new PartitionAdminService(cluster, cluster), history);
 
     @Test
     void anUncleanElectionGivesAnOfflinePartitionALeaderAndMarksTheEpoch() {

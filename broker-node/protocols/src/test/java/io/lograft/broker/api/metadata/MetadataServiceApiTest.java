@@ -44,7 +44,7 @@ final class MetadataServiceApiTest {
         throw new AssertionError(failure);
     });
     private final MetadataWatches watches = new MetadataWatches(cluster, loop);
-    private final PartitionOffsets offsets = new PartitionOffsets() {
+    private final PartitionOffsetSource offsets = new PartitionOffsetSource() {
         @Override
         public CompletableFuture<OffsetAnswer> find(OffsetQuery query) {
             return CompletableFuture.completedFuture(OffsetAnswer.newBuilder()
@@ -67,7 +67,10 @@ final class MetadataServiceApiTest {
         }
     };
     private final MetadataServiceApi api = new MetadataServiceApi(
-            cluster, watches, offsets, new LogStates(cluster.self(), offsets, broker -> Optional.empty()));
+            cluster,
+            watches,
+            offsets,
+            new ReplicaLogStateCollector(cluster.self(), offsets, broker -> Optional.empty()));
 
     @AfterEach
     void closeLoop() {
@@ -80,7 +83,10 @@ final class MetadataServiceApiTest {
         metadata.forget();
         ClusterState starting = new FuzzedState(metadata);
         MetadataServiceApi early = new MetadataServiceApi(
-                starting, watches, offsets, new LogStates(cluster.self(), offsets, broker -> Optional.empty()));
+                starting,
+                watches,
+                offsets,
+                new ReplicaLogStateCollector(cluster.self(), offsets, broker -> Optional.empty()));
         RecordingClient<ListTopicsResponse> listed = new RecordingClient<>();
         RecordingClient<DescribeTopicsResponse> described = new RecordingClient<>();
 

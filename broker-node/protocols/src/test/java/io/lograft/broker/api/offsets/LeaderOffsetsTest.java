@@ -2,19 +2,19 @@ package io.lograft.broker.api.offsets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.api.ClusterFacts;
+import io.lograft.broker.api.BrokerClusterView;
 import io.lograft.broker.api.NothingElse;
+import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.host.BareHost;
-import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -22,15 +22,15 @@ import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.Ports;
-import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.LocalReplicas;
-import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.BrokerId;
@@ -74,11 +74,11 @@ final class LeaderOffsetsTest {
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
     private final EventLoop metadata = new EventLoop("metadata", Clock.SYSTEM, 1_000, failures::add);
     private final EventLoopGroup loops = new EventLoopGroup("partition", 1, Clock.SYSTEM, 1_000, failures::add);
-    private final Workers storage = new Workers("storage", 1, failures::add);
-    private final Workers flushes = new Workers("flush", 2, failures::add);
+    private final BlockingTaskPool storage = new BlockingTaskPool("storage", 1, failures::add);
+    private final BlockingTaskPool flushes = new BlockingTaskPool("flush", 2, failures::add);
     private final PartitionRegistry registry = new PartitionRegistry();
-    private Leaderships.Absence known = new NothingElse().absence(ORDERS);
-    private final ClusterFacts facts = new ClusterFacts() {
+    private PartitionLeaderLookup.NotLeaderError known = new NothingElse().notLeaderError(ORDERS);
+    private final BrokerClusterView facts = new BrokerClusterView() {
         @Override
         public int metadataVersion() {
             return MetadataVersion.LATEST;
@@ -90,25 +90,25 @@ final class LeaderOffsetsTest {
         }
 
         @Override
-        public Absence absence(PartitionId partition) {
-            return partition.equals(ORDERS) ? known : new NothingElse().absence(partition);
+        public NotLeaderError notLeaderError(PartitionId partition) {
+            return partition.equals(ORDERS) ? known : new NothingElse().notLeaderError(partition);
         }
     };
-    private final OffsetQueries offsets = new OffsetQueries(
-            new LocalReplicas(registry, facts),
+    private final GrpcListOffsetsHandler offsets = new GrpcListOffsetsHandler(
+            new LocalReplicaDescriber(registry, facts),
             facts,
-            new LeaderOffsets(registry, facts, () -> CompletableFuture.completedFuture(null), Runnable::run));
-    private ReplicaHost host;
+            new LeaderOffsetLookup(registry, facts, () -> CompletableFuture.completedFuture(null), Runnable::run));
+    private DirectoryReplicaHost host;
     private int configurations;
 
     @BeforeEach
     void lead() throws Exception {
         disk.capacityBytes(1 << 20);
-        host = new ReplicaHost(
+        host = new DirectoryReplicaHost(
                 LogDirectory.open(disk, "boot"),
                 BareHost.setup(loops, storage),
                 registry,
-                new Ports(
+                new ReplicaDependencies(
                         new ReplicationServer(() -> "cluster", registry),
                         new LeaderConnections(metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                         UnansweredProposals.noneFails(),
@@ -220,7 +220,8 @@ final class LeaderOffsetsTest {
         assertThat(answer.hasFailure()).isFalse();
         assertThat(answer.getOffset()).isEqualTo(1);
         assertThat(answer.getSequence()).isEqualTo(sequence + 1);
-        known = new Leaderships.Absence(ErrorCode.NOT_LEADER, "", Optional.of(new BrokerId(2)), configurations + 1);
+        known = new PartitionLeaderLookup.NotLeaderError(
+                ErrorCode.NOT_LEADER, "", Optional.of(new BrokerId(2)), configurations + 1);
         assertRefused(query.toBuilder(), ErrorCode.NOT_LEADER);
     }
 
@@ -232,12 +233,13 @@ final class LeaderOffsetsTest {
                         .get(20, TimeUnit.SECONDS)
                         .getOffset())
                 .isEqualTo(1);
-        known = new Leaderships.Absence(ErrorCode.NOT_LEADER, "", Optional.of(new BrokerId(2)), configurations + 1);
+        known = new PartitionLeaderLookup.NotLeaderError(
+                ErrorCode.NOT_LEADER, "", Optional.of(new BrokerId(2)), configurations + 1);
         assertRefused(query().setLatest(true), ErrorCode.NOT_LEADER);
         assertRefused(query().setMaxTimestamp(true), ErrorCode.NOT_LEADER);
-        known = new Leaderships.Absence(ErrorCode.NOT_LEADER, "", Optional.empty(), configurations);
+        known = new PartitionLeaderLookup.NotLeaderError(ErrorCode.NOT_LEADER, "", Optional.empty(), configurations);
         assertRefused(query().setLatest(true), ErrorCode.NOT_LEADER);
-        known = new NothingElse().absence(ORDERS);
+        known = new NothingElse().notLeaderError(ORDERS);
         assertRefused(query().setLatest(true), ErrorCode.UNKNOWN_TOPIC);
     }
 
@@ -246,12 +248,12 @@ final class LeaderOffsetsTest {
         append(0, 300);
         PartitionRuntime runtime = registry.find(ORDERS).orElseThrow();
         BareHost.stop(host, ORDERS);
-        CompletableFuture<FetchVerdict> end = new CompletableFuture<>();
-        assertThat(runtime.queries().judgeEnd(-1, end::complete)).isTrue();
-        assertThat(end.get(20, TimeUnit.SECONDS)).isInstanceOf(FetchVerdict.Refused.class);
-        CompletableFuture<FetchVerdict> fetch = new CompletableFuture<>();
-        assertThat(runtime.queries().judgeFetch(0, -1, -1, fetch::complete)).isTrue();
-        assertThat(((FetchVerdict.Refused) fetch.get(20, TimeUnit.SECONDS)).code())
+        CompletableFuture<FetchDecision> end = new CompletableFuture<>();
+        assertThat(runtime.queries().checkEndOffset(-1, end::complete)).isTrue();
+        assertThat(end.get(20, TimeUnit.SECONDS)).isInstanceOf(FetchDecision.Refused.class);
+        CompletableFuture<FetchDecision> fetch = new CompletableFuture<>();
+        assertThat(runtime.queries().checkFetch(0, -1, -1, fetch::complete)).isTrue();
+        assertThat(((FetchDecision.Refused) fetch.get(20, TimeUnit.SECONDS)).code())
                 .isEqualTo(ErrorCode.NOT_LEADER);
     }
 
@@ -317,7 +319,7 @@ final class LeaderOffsetsTest {
         CompletableFuture<ProduceOutcome> done = new CompletableFuture<>();
         assertThat(registry.find(ORDERS)
                         .orElseThrow()
-                        .produce(new ProduceWork(
+                        .produce(new ProduceBatchRequest(
                                 batch,
                                 BatchHeader.read(batch, 0),
                                 RequiredAcks.ALL,
@@ -332,7 +334,7 @@ final class LeaderOffsetsTest {
 
     private void configure(Optional<BrokerId> leader) throws Exception {
         configurations++;
-        known = new Leaderships.Absence(ErrorCode.NOT_LEADER, "led elsewhere", leader, configurations);
+        known = new PartitionLeaderLookup.NotLeaderError(ErrorCode.NOT_LEADER, "led elsewhere", leader, configurations);
         BareHost.configure(
                 host,
                 new ReplicaSpec(

@@ -6,9 +6,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.api.RecordingClient;
-import io.lograft.broker.budget.MemoryUse;
+import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.Acks;
@@ -41,14 +41,14 @@ final class ProduceSessionTest {
     private static final int REQUEST_BYTES = 2 * BATCH.size();
 
     private static final int ADMITTED = HEAP_BYTES / 32 / REQUEST_BYTES;
-    private static final int QUEUED = (int) MemoryUse.PRODUCE_WAITING.bytesOf(HEAP_BYTES) / REQUEST_BYTES;
+    private static final int QUEUED = (int) MemoryBudgetCategory.PRODUCE_WAITING.bytesOf(HEAP_BYTES) / REQUEST_BYTES;
 
     private final FuzzedBroker broker = new FuzzedBroker();
     private final ProduceServiceApi.Environment environment = new ProduceServiceApi.Environment(
-            new ProduceIntake.Environment(broker.registry(), new NothingElse(), broker.loops()),
+            new ProduceBatchDispatcher.Environment(broker.registry(), new NothingElse(), broker.loops()),
             new NothingElse(),
             new ProduceLimits(1 << 16, 1 << 20, 1_000, 1_000),
-            new ProduceBacklog(1 << 20, HEAP_BYTES));
+            new ProduceBacklogLimiter(1 << 20, HEAP_BYTES));
 
     private final Semaphore turn = new Semaphore(0);
 
@@ -170,7 +170,7 @@ final class ProduceSessionTest {
             stalled.send(BATCH, BATCH);
         }
         Writer queued = flood(ADMITTED - stalled.sent + 1).getLast();
-        look(StalledPartitions.LOOKS_MAX - 1);
+        look(StalledPartitionTracker.STALL_TICKS - 1);
         assertThat(List.of(stalled, queued)).noneMatch(Writer::isAsked);
 
         look(1);
@@ -195,13 +195,14 @@ final class ProduceSessionTest {
     @Test
     void aPartitionThatCommitsSlowlyKeepsItsBatchesInTheBacklog() {
         Writer first = new Writer();
-        StalledPartitions stalled = environment.backlog().stalled();
+        StalledPartitionTracker stalled = environment.backlog().stalled();
         AtomicBoolean hasLeft = new AtomicBoolean();
-        assertThat(stalled.tryAdd(new StalledPartitions.PendingBatch(FuzzedBroker.LED, 1, () -> hasLeft.set(true))))
+        assertThat(stalled.tryAdd(
+                        new StalledPartitionTracker.PendingBatch(FuzzedBroker.LED, 1, () -> hasLeft.set(true))))
                 .isTrue();
         for (int i = 0; i < 2; i++) {
             first.send(BATCH);
-            look(StalledPartitions.LOOKS_MAX - 1);
+            look(StalledPartitionTracker.STALL_TICKS - 1);
             work();
         }
         assertThat(hasLeft).isFalse();
@@ -209,7 +210,7 @@ final class ProduceSessionTest {
 
     private void look(int times) {
         IntStream.range(0, times)
-                .forEach(time -> environment.backlog().stalled().look());
+                .forEach(time -> environment.backlog().stalled().tick());
     }
 
     private long logEnd() {

@@ -3,8 +3,8 @@ package io.lograft.broker.api.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.service.DirectoryOperations;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -23,9 +23,9 @@ final class LogDirectoryServiceApiTest {
     private final List<String> answers = new ArrayList<>();
 
     /** Directories of which nothing is known before the test says so. */
-    private static final class Unanswered implements DirectoryOperations {
+    private static final class Unanswered implements LogDirectoryOperations {
         private final CompletableFuture<List<Directory>> described = new CompletableFuture<>();
-        private final CompletableFuture<CommandReply> moved = new CompletableFuture<>();
+        private final CompletableFuture<MetadataCommandReply> moved = new CompletableFuture<>();
 
         @Override
         public CompletableFuture<List<Directory>> directories() {
@@ -38,7 +38,7 @@ final class LogDirectoryServiceApiTest {
         }
 
         @Override
-        public CompletableFuture<CommandReply> move(TopicPartition partition, String directory) {
+        public CompletableFuture<MetadataCommandReply> move(TopicPartition partition, String directory) {
             return moved;
         }
     }
@@ -89,7 +89,7 @@ final class LogDirectoryServiceApiTest {
         move(SELF, "orders", 0);
         assertThat(answers).isEmpty();
         own.described.complete(List.of());
-        own.moved.complete(CommandReply.refused(ErrorCode.DISK_FULL, "full"));
+        own.moved.complete(MetadataCommandReply.refused(ErrorCode.DISK_FULL, "full"));
         assertThat(answers).containsExactly("answer", "end", ErrorCode.DISK_FULL + ": full");
     }
 

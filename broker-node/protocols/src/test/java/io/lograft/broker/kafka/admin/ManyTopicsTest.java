@@ -3,7 +3,7 @@ package io.lograft.broker.kafka.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import java.util.List;
@@ -64,7 +64,7 @@ final class ManyTopicsTest {
         IncrementalAlterConfigsRequestData change = new IncrementalAlterConfigsRequestData();
         for (String name : NAMES) {
             var topic = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-                    .setResourceType(KafkaFields.TOPIC_CONFIG)
+                    .setResourceType(KafkaProtocolConstants.TOPIC_CONFIG)
                     .setResourceName(name);
             topic.configs().add(new AlterableConfig().setName("retention.ms").setValue("5000"));
             change.resources().add(topic);

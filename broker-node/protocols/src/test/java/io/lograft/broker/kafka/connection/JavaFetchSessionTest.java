@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * brokers, and fetches by name until it has new metadata.
  */
 final class JavaFetchSessionTest {
-    private static final Uuid ID = KafkaCluster.uuid(FuzzedBroker.TOPIC);
+    private static final Uuid ID = KafkaMetadataView.uuid(FuzzedBroker.TOPIC);
     private static final Uuid NO_ID = Uuid.ZERO_UUID;
     private static final short LAST_VERSION_WITH_NAMES = 12;
 

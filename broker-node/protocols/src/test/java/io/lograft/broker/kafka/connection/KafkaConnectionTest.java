@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Quota;
-import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.access.login.Logins;
-import io.lograft.broker.access.login.Mechanisms;
+import io.lograft.broker.access.login.CredentialAuthenticator;
+import io.lograft.broker.access.login.SaslMechanisms;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.metadata.image.ClusterImage;
 import io.netty.buffer.ByteBuf;
@@ -44,20 +44,20 @@ final class KafkaConnectionTest {
     private static final int FRAME_BYTES_MAX = 10_000;
     private static final int SMALL_SHARE_BYTES = 2_000;
 
-    private final List<Call> begun = new ArrayList<>();
-    private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
+    private final List<KafkaRequestContext> begun = new ArrayList<>();
+    private final KafkaRequestMemoryPool memory = new KafkaRequestMemoryPool(8 * SMALL_SHARE_BYTES);
 
     private EmbeddedChannel connect() {
         return connect("anybody");
     }
 
     private EmbeddedChannel connect(String user) {
-        FrameMemory.Frames frames = framesOf(user);
-        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
+        KafkaRequestMemoryPool.Frames frames = framesOf(user);
+        KafkaFrameDecoder decoder = new KafkaFrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, anybody()));
     }
 
-    private FrameMemory.Frames framesOf(String user) {
+    private KafkaRequestMemoryPool.Frames framesOf(String user) {
         return memory.open(() -> new Tenant(user));
     }
 
@@ -110,14 +110,14 @@ final class KafkaConnectionTest {
     void producedBatchesOverlapAndTheirAnswersKeepTheOrderOfTheRequests() {
         EmbeddedChannel channel = connect();
         channel.writeInbound(produce(1), produce(2), heartbeat(3), produce(4));
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2);
 
         begun.get(1).answer(new ProduceResponseData());
         assertThat(answered(channel)).isEmpty();
         begun.get(0).answer(new ProduceResponseData());
         assertThat(answered(channel)).containsExactly(1, 2);
 
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2, 3);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2, 3);
         begun.get(2).answer(new HeartbeatResponseData());
         assertThat(answered(channel)).containsExactly(3);
         assertThat(begun).hasSize(4);
@@ -128,9 +128,9 @@ final class KafkaConnectionTest {
     void whatAClientAskedForBeforeItWentIsStillDone() {
         EmbeddedChannel channel = connect();
         channel.writeInbound(heartbeat(1), heartbeat(2), heartbeat(3));
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1);
         channel.close();
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2, 3);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2, 3);
         begun.forEach(call -> call.answer(new HeartbeatResponseData()));
         assertThat(answered(channel)).isEmpty();
     }
@@ -138,11 +138,11 @@ final class KafkaConnectionTest {
     @Test
     void whatAMutedClientAskedForBeforeItWentIsStillDone() {
         EmbeddedChannel channel = connect();
-        channel.pipeline().get(FrameDecoder.class).mute(true);
+        channel.pipeline().get(KafkaFrameDecoder.class).mute(true);
         channel.writeInbound(heartbeat(1), heartbeat(2));
         assertThat(begun).isEmpty();
         channel.close();
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2);
     }
 
     @Test
@@ -165,12 +165,12 @@ final class KafkaConnectionTest {
         two.release();
         begun.getFirst().answer(new HeartbeatResponseData());
         assertThat(answered(channel)).containsExactly(1);
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2);
     }
 
     @Test
     void aConnectionWaitsForMemoryWhileOthersHaveIt() {
-        FrameMemory.Frames others = framesOf("anybody");
+        KafkaRequestMemoryPool.Frames others = framesOf("anybody");
         assertThat(others.take(SMALL_SHARE_BYTES, () -> {})).isTrue();
         EmbeddedChannel channel = connect();
         channel.writeInbound(heartbeat(1), heartbeat(2));
@@ -179,7 +179,7 @@ final class KafkaConnectionTest {
 
         others.release(SMALL_SHARE_BYTES);
         channel.runPendingTasks();
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1);
         assertThat(channel.config().isAutoRead()).isTrue();
         channel.close();
         channel.runPendingTasks();
@@ -196,15 +196,15 @@ final class KafkaConnectionTest {
         }
         connect("greedy").writeInbound(heartbeat(1));
         connect("other").writeInbound(heartbeat(2));
-        assertThat(begun).extracting(Call::correlationId).containsExactly(2);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(2);
     }
 
     @Test
     void aConnectionCountsForItsAddressUntilItSignsIn() {
-        SignIn signIn = anybody();
-        assertThat(signIn.tenant()).isEqualTo(Tenant.at(signIn.host()));
-        signIn.encrypted(host -> TestAccess.user("alice"));
-        assertThat(signIn.tenant()).isEqualTo(new Tenant("User:alice"));
+        KafkaAuthenticator authenticator = anybody();
+        assertThat(authenticator.tenant()).isEqualTo(Tenant.at(authenticator.host()));
+        authenticator.encrypted(host -> TestAccess.user("alice"));
+        assertThat(authenticator.tenant()).isEqualTo(new Tenant("User:alice"));
     }
 
     @ParameterizedTest
@@ -234,10 +234,10 @@ final class KafkaConnectionTest {
         channel.writeInbound(heartbeat(1), heartbeat(2));
         begun.getFirst().answer(new HeartbeatResponseData());
         assertThat(answered(channel)).containsExactly(1);
-        assertThat(begun.getFirst().over()).isDone();
-        assertThat(begun.getLast().over()).isNotDone();
+        assertThat(begun.getFirst().finished()).isDone();
+        assertThat(begun.getLast().finished()).isNotDone();
         channel.close();
-        assertThat(begun.getLast().over()).isDone();
+        assertThat(begun.getLast().finished()).isDone();
     }
 
     @Test
@@ -250,7 +250,7 @@ final class KafkaConnectionTest {
             dripping.writeInbound(slow.readRetainedSlice(5));
             busy.writeInbound(many.readRetainedSlice(slow.capacity() + 5));
             for (EmbeddedChannel channel : List.of(dripping, busy)) {
-                channel.advanceTimeBy(FrameDecoder.UNFINISHED_SECONDS, TimeUnit.SECONDS);
+                channel.advanceTimeBy(KafkaFrameDecoder.UNFINISHED_SECONDS, TimeUnit.SECONDS);
                 channel.runPendingTasks();
             }
         }
@@ -287,7 +287,7 @@ final class KafkaConnectionTest {
         channel.writeInbound(heartbeat(1), produce(2));
         assertThat(begun).hasSize(1);
         channel.close();
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2);
     }
 
     /** The second fetch would change the connection's session under the first one, which still waits for records. */
@@ -299,18 +299,20 @@ final class KafkaConnectionTest {
                 request(ApiKeys.FETCH, 12, 2, new FetchRequestData()),
                 heartbeat(3));
         channel.close();
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 3);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 3);
     }
 
     private EmbeddedChannel connectWithPlenty() {
-        FrameMemory.Frames plenty = new FrameMemory(1 << 30).open(() -> new Tenant("anybody"));
-        FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20, () -> false);
+        KafkaRequestMemoryPool.Frames plenty = new KafkaRequestMemoryPool(1 << 30).open(() -> new Tenant("anybody"));
+        KafkaFrameDecoder decoder = new KafkaFrameDecoder(plenty, () -> 1 << 20, () -> false);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody()));
     }
 
-    private static SignIn anybody() {
-        return new SignIn(
-                new Mechanisms(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty)), 0, new EmbeddedChannel());
+    private static KafkaAuthenticator anybody() {
+        return new KafkaAuthenticator(
+                new SaslMechanisms(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty)),
+                0,
+                new EmbeddedChannel());
     }
 
     @Test
@@ -319,24 +321,24 @@ final class KafkaConnectionTest {
         TestAccess access = new TestAccess(SecurityMode.OPTIONAL);
         access.put(new BlockedUser("somebody"));
         EmbeddedChannel channel = new EmbeddedChannel();
-        SignIn signIn = new SignIn(
-                new Mechanisms(
-                        new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run, delayed::add)),
+        KafkaAuthenticator authenticator = new KafkaAuthenticator(
+                new SaslMechanisms(new CredentialAuthenticator(
+                        access.authorizer, Optional.empty(), Runnable::run, Runnable::run, delayed::add)),
                 0,
                 channel);
-        signIn.encrypted(Identity::anonymous);
-        FrameMemory.Frames frames = framesOf("anybody");
-        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
-        channel.pipeline().addLast(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn));
+        authenticator.encrypted(CallerIdentity::anonymous);
+        KafkaRequestMemoryPool.Frames frames = framesOf("anybody");
+        KafkaFrameDecoder decoder = new KafkaFrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
+        channel.pipeline().addLast(decoder, new KafkaConnection(begun::add, frames, decoder, 0, authenticator));
         channel.writeInbound(
                 request(ApiKeys.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequestData().setMechanism("PLAIN")));
-        signIn.handshake(begun.getLast());
+        authenticator.handshake(begun.getLast());
         assertThat(answered(channel)).containsExactly(1);
 
         byte[] password = "\0alice\0wrong".getBytes(StandardCharsets.UTF_8);
         channel.writeInbound(
                 request(ApiKeys.SASL_AUTHENTICATE, 1, 2, new SaslAuthenticateRequestData().setAuthBytes(password)));
-        signIn.authenticate(begun.getLast());
+        authenticator.authenticate(begun.getLast());
         channel.runPendingTasks();
         assertThat(answered(channel)).isEmpty();
         assertThat(channel.isOpen()).isTrue();
@@ -352,13 +354,13 @@ final class KafkaConnectionTest {
         EmbeddedChannel channel = connectInDebt(new TestAccess(SecurityMode.OPEN));
         channel.writeInbound(produce(1), heartbeat(2));
         channel.close();
-        assertThat(begun).extracting(Call::correlationId).containsExactly(2);
+        assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(2);
     }
 
     @Test
     void withoutRoomToWaitACallIsServedAndItsConnectionWaits() {
         TestAccess access = new TestAccess(SecurityMode.OPEN);
-        access.gatekeeper.heldBytes().drainPermits();
+        access.authorizer.heldBytes().drainPermits();
         EmbeddedChannel channel = connectInDebt(access);
         channel.writeInbound(Unpooled.wrappedBuffer(produce(1), produce(2)));
         assertThat(begun).hasSize(1);
@@ -376,12 +378,13 @@ final class KafkaConnectionTest {
     private EmbeddedChannel connectInDebt(TestAccess access) {
         access.put(new Quota(new Quota.Owner("", "test"), Quota.Kind.PRODUCER_BYTE_RATE, 100));
         access.caller("any", "test").charge(Quota.Kind.PRODUCER_BYTE_RATE, 1_000);
-        FrameMemory.Frames frames = framesOf("anybody");
-        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
-        SignIn signIn = new SignIn(
-                new Mechanisms(new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run)),
+        KafkaRequestMemoryPool.Frames frames = framesOf("anybody");
+        KafkaFrameDecoder decoder = new KafkaFrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
+        KafkaAuthenticator authenticator = new KafkaAuthenticator(
+                new SaslMechanisms(
+                        new CredentialAuthenticator(access.authorizer, Optional.empty(), Runnable::run, Runnable::run)),
                 0,
                 new EmbeddedChannel());
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn));
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, authenticator));
     }
 }

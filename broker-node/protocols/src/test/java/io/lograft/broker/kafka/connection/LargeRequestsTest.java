@@ -30,8 +30,8 @@ final class LargeRequestsTest {
     @ParameterizedTest
     @ValueSource(shorts = {1, 12})
     void listsHaveALimit(short version) {
-        assertThat(isServed(version, RequestReader.ITEMS_MAX)).isTrue();
-        assertThat(isServed(version, RequestReader.ITEMS_MAX + 1)).isFalse();
+        assertThat(isServed(version, BoundedRequestReader.ITEMS_MAX)).isTrue();
+        assertThat(isServed(version, BoundedRequestReader.ITEMS_MAX + 1)).isFalse();
     }
 
     @Test
@@ -53,8 +53,9 @@ final class LargeRequestsTest {
     @Test
     void aSmallBatchDoesNotKeepItsFrameInMemory() {
         ByteBuffer frame = ByteBuffer.allocate(1_000).put(900, (byte) 7);
-        assertThat(ProduceHandler.forTheLog(frame.slice(900, 3), 1_000).array()).containsExactly(7, 0, 0);
-        assertThat(ProduceHandler.forTheLog(frame.slice(50, 850), 1_000).array())
+        assertThat(ProduceHandler.copyIfSmall(frame.slice(900, 3), 1_000).array())
+                .containsExactly(7, 0, 0);
+        assertThat(ProduceHandler.copyIfSmall(frame.slice(50, 850), 1_000).array())
                 .isSameAs(frame.array());
     }
 }

@@ -15,10 +15,10 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.connection.CertifiedUser;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
-import io.lograft.broker.replica.ReaderState;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.replica.FollowerReadState;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
@@ -58,7 +58,7 @@ final class RackFetchTest {
         broker.metadata().submit(new MetadataCommand.AlterAccess(List.of(MAY_READ), List.of()));
         place(SELF, "here");
         place(OTHER, "there");
-        broker.deliver(FOLLOWED, new ReplicaEvent.LeaderStreamOpened(OTHER, StreamKind.IN_SYNC, STREAM));
+        broker.deliver(FOLLOWED, new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, STREAM));
         broker.deliver(
                 FOLLOWED,
                 new ReplicaEvent.FollowingReceived(STREAM, LEADER_EPOCH, FOLLOW_NUMBER, 4, false, 2, null, 0));
@@ -112,7 +112,7 @@ final class RackFetchTest {
     void aRefusalNamesTheLeaderWithItsRack() {
         announceOthersAddress();
         FetchRequestData request = request(FOLLOWED, 0, "");
-        request.topics().getFirst().setTopicId(KafkaCluster.uuid(FOLLOWED.topic()));
+        request.topics().getFirst().setTopicId(KafkaMetadataView.uuid(FOLLOWED.topic()));
 
         FetchResponseData answer = broker.exchange(client, ApiKeys.FETCH.latestVersion(), request);
 
@@ -181,7 +181,7 @@ final class RackFetchTest {
     void aWaitingFetchIsSentBackWhenTheFollowerLosesItsLeader() {
         send(request(FOLLOWED, 2, "here"));
         assertThat(client.outboundMessages()).isEmpty();
-        broker.deliver(FOLLOWED, new ReplicaEvent.LeaderStreamClosed(OTHER, StreamKind.IN_SYNC, STREAM));
+        broker.deliver(FOLLOWED, new ReplicaEvent.LeaderStreamClosed(OTHER, ReplicationStreamKind.IN_SYNC, STREAM));
 
         assertSentToTheLeader(answer());
     }
@@ -189,7 +189,7 @@ final class RackFetchTest {
     @Test
     void theLeaderNamesTheFollowerAtOnceAndSendsNoRecords() {
         announceOthersAddress();
-        beFollowed(ReaderState.WELCOME);
+        beFollowed(FollowerReadState.WELCOME);
 
         for (long offset : List.of(0L, 4L)) {
             PartitionData answer = fetch(request(LED, offset, "there"));
@@ -204,7 +204,7 @@ final class RackFetchTest {
     @Test
     void aSessionIsToldOfAFollowerThoughNothingElseHasChanged() {
         announceOthersAddress();
-        beFollowed(ReaderState.WELCOME);
+        beFollowed(FollowerReadState.WELCOME);
         FetchResponseData first =
                 broker.exchange(client, VERSION, request(LED, 4, "there").setSessionEpoch(0));
 
@@ -219,14 +219,14 @@ final class RackFetchTest {
     @Test
     void theLeaderDoesNotNameAFollowerOfAnOlderVersion() {
         announceOthersAddress();
-        beFollowed(ReaderState.REFUSED);
+        beFollowed(FollowerReadState.REFUSED);
 
         assertServedByTheLeader("there");
     }
 
     @Test
     void theLeaderDoesNotNameAFollowerWithoutAKafkaListener() {
-        beFollowed(ReaderState.WELCOME);
+        beFollowed(FollowerReadState.WELCOME);
 
         assertServedByTheLeader("there");
     }
@@ -256,7 +256,7 @@ final class RackFetchTest {
                         List.of(new BrokerAddress("localhost", 9093, ""))));
     }
 
-    private void beFollowed(ReaderState readers) {
+    private void beFollowed(FollowerReadState readers) {
         broker.lead(LEADER_EPOCH, true);
         List<EpochStart> epochs = List.of(new EpochStart(LEADER_EPOCH - 1, 0));
         broker.deliver(
@@ -265,7 +265,7 @@ final class RackFetchTest {
                         OTHER,
                         FuzzedBroker.BROKER_EPOCH,
                         STREAM,
-                        StreamKind.IN_SYNC,
+                        ReplicationStreamKind.IN_SYNC,
                         LEADER_EPOCH,
                         1,
                         0,

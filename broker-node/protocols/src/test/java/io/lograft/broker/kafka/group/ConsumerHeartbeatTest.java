@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import java.util.List;
@@ -132,7 +132,7 @@ final class ConsumerHeartbeatTest {
                 .setMemberId(memberId)
                 .setGenerationIdOrMemberEpoch(epoch)
                 .setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                        .setTopicId(KafkaCluster.uuid(FuzzedBroker.TOPIC))
+                        .setTopicId(KafkaMetadataView.uuid(FuzzedBroker.TOPIC))
                         .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition()
                                 .setCommittedOffset(offset)))));
         OffsetCommitResponseData answer = (OffsetCommitResponseData) broker.ask(ApiKeys.OFFSET_COMMIT, request);

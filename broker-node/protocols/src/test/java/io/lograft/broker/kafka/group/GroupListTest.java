@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -32,7 +32,7 @@ final class GroupListTest {
                             .setGroupId("alone")
                             .setGenerationIdOrMemberEpoch(-1)
                             .setTopics(List.of(new OffsetCommitRequestTopic()
-                                    .setTopicId(KafkaCluster.uuid(FuzzedBroker.TOPIC))
+                                    .setTopicId(KafkaMetadataView.uuid(FuzzedBroker.TOPIC))
                                     .setPartitions(List.of(new OffsetCommitRequestPartition()
                                             .setPartitionIndex(0)
                                             .setCommittedOffset(1))))));

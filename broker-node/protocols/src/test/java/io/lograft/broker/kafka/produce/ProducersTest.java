@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.transaction.TransactionRefusals;
+import io.lograft.broker.kafka.transaction.TransactionRejectionReporter;
 import io.lograft.broker.validation.CompressionRules;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.TimestampRules;
@@ -79,7 +79,7 @@ final class ProducersTest {
     void beforeTheUpgradeATransactionalProducerGetsAFatalErrorWithTheCauseAndIsLoggedOnce() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(TransactionRefusals.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(TransactionRejectionReporter.class);
         logger.addAppender(lines);
         try {
             var old = findCoordinator(2, new FindCoordinatorRequestData().setKey("payments"));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.queue.service.QueueCoordination.QueueTopics;
+import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
 import io.lograft.model.ErrorCode;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;

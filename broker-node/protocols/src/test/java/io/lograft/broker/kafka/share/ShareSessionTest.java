@@ -6,10 +6,10 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.mapping.KafkaCluster;
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.LeasedSpan;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
 import io.netty.channel.ChannelHandlerContext;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** ShareFetch and ShareAcknowledge, from the wire to the calls of a queue's worker. */
 final class ShareSessionTest {
     private static final short VERSION = 2;
-    private static final Uuid TOPIC = KafkaCluster.uuid(FuzzedBroker.TOPIC);
+    private static final Uuid TOPIC = KafkaMetadataView.uuid(FuzzedBroker.TOPIC);
 
     private final ServedBroker broker = new ServedBroker(1 << 20);
     private final ScriptedQueues queues = broker.queues();
@@ -48,7 +48,7 @@ final class ShareSessionTest {
     @Test
     void aFetchOfNoBytesAsksForNoRecords() {
         ask(client, fetch(0).setMaxBytes(0));
-        assertThat(queues.demands).containsExactly(new Demand(List.of(), 10, 1, false, 500));
+        assertThat(queues.demands).containsExactly(new QueueAcquireRequest(List.of(), 10, 1, false, 500));
     }
 
     @Test
@@ -64,7 +64,8 @@ final class ShareSessionTest {
                         .setFirstOffset(4)
                         .setLastOffset(6)
                         .setDeliveryCount((short) 2));
-        assertThat(queues.demands).containsExactly(new Demand(List.of(FuzzedBroker.LED), 10, 1_000, true, 500));
+        assertThat(queues.demands)
+                .containsExactly(new QueueAcquireRequest(List.of(FuzzedBroker.LED), 10, 1_000, true, 500));
     }
 
     @Test
@@ -225,8 +226,8 @@ final class ShareSessionTest {
 
     @Test
     void troubleOfTheStoreIsRetriedAndNamesNoLeader() {
-        queues.records =
-                Optional.of(List.of(Acquired.refused(FuzzedBroker.LED, ErrorCode.COORDINATOR_NOT_AVAILABLE, "wait")));
+        queues.records = Optional.of(
+                List.of(QueueAcquireResult.refused(FuzzedBroker.LED, ErrorCode.COORDINATOR_NOT_AVAILABLE, "wait")));
 
         ShareFetchResponseData.PartitionData answer = partition(ask(client, fetch(0)));
 
@@ -234,13 +235,13 @@ final class ShareSessionTest {
         assertThat(answer.currentLeader().leaderId()).isEqualTo(-1);
     }
 
-    private static Acquired leased(int bytes) {
-        return new Acquired(
+    private static QueueAcquireResult leased(int bytes) {
+        return new QueueAcquireResult(
                 FuzzedBroker.LED,
                 ErrorCode.NONE,
                 "",
                 List.of(ByteBuffer.allocate(bytes)),
-                List.of(new LeasedSpan(4, 6, 2)),
+                List.of(new QueueLeasedRange(4, 6, 2)),
                 30_000);
     }
 

@@ -3,7 +3,7 @@ package io.lograft.broker.kafka.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -21,8 +21,9 @@ final class SourceAnswersTest {
 
     @Test
     void anEmptyAnswerWithAThrottleTimeIsNoTrouble() {
-        assertThat(answer(new FetchResponseData().setThrottleTimeMs(800))).isInstanceOf(SourceAnswer.Throttled.class);
-        assertThat(answer(new FetchResponseData())).isInstanceOf(SourceAnswer.Unavailable.class);
+        assertThat(answer(new FetchResponseData().setThrottleTimeMs(800)))
+                .isInstanceOf(MirrorFetchResult.Throttled.class);
+        assertThat(answer(new FetchResponseData())).isInstanceOf(MirrorFetchResult.Unavailable.class);
     }
 
     @Test
@@ -31,14 +32,14 @@ final class SourceAnswersTest {
         assertThatThrownBy(() -> group(Errors.NOT_COORDINATOR)).hasMessageContaining("NOT_COORDINATOR");
     }
 
-    private static SourceAnswer answer(FetchResponseData response) {
-        return new SourceFetch(List.of(new SourceCluster.Read(ORDERS, new TopicId(1, 1), 0, 0, -1)), 0, 1_000)
-                .answers(FetchResponse.of(response))
+    private static MirrorFetchResult answer(FetchResponseData response) {
+        return new MirrorFetchRequest(List.of(new SourceCluster.Read(ORDERS, new TopicId(1, 1), 0, 0, -1)), 0, 1_000)
+                .results(FetchResponse.of(response))
                 .get(ORDERS);
     }
 
     private static SourceCluster.GroupState group(Errors error) {
-        return SourceGroups.state(
+        return MirrorGroupOffsetReader.state(
                 new ListedGroup().setGroupId("secret"), new OffsetFetchResponseGroup().setErrorCode(error.code()));
     }
 }

@@ -2,14 +2,14 @@ package io.lograft.broker.remote.backup;
 
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What {@link Backups} use of the broker.
+ * What {@link ClusterBackupRuntime} use of the broker.
  *
  * @param loop owns all state of this package
  * @param encoders turn a backup into bytes, which takes a while for large metadata
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public record BackupContext(
         BrokerId self,
         Supplier<ClusterImage> image,
-        StoreCalls store,
+        AsyncObjectStore store,
         EventLoop loop,
         Executor encoders,
         ClusterTaskRunner tasks) {}

@@ -11,5 +11,5 @@ public interface BackupPart {
     CompletableFuture<Void> save();
 
     /** Forces the next backup to be written even if nothing has changed. */
-    void forget();
+    void invalidate();
 }

@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.backup;
 
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
+import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +20,10 @@ public record ShardOffsets(
         BackupKeys kind,
         int partition,
         int leaderEpoch,
-        List<SavedOffset> offsets,
+        List<BackedUpGroupOffset> offsets,
         Map<String, Set<TopicId>> outputs,
         Set<PendingTransaction> pending) {
-    public ShardOffsets(BackupKeys kind, int partition, int leaderEpoch, List<SavedOffset> offsets) {
+    public ShardOffsets(BackupKeys kind, int partition, int leaderEpoch, List<BackedUpGroupOffset> offsets) {
         this(kind, partition, leaderEpoch, offsets, Map.of(), Set.of());
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.format;
 
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.model.FutureErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,23 +20,24 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
 
     /** Decodes one kind of backup. */
     public interface Format<T> {
-        T decode(String key, byte[] bytes) throws StoreException;
+        T decode(String key, byte[] bytes) throws ObjectStoreException;
     }
 
     /** Lists the directory, and reads its newest readable backup. */
-    public static <T> CompletableFuture<NewestBackup<T>> in(StoreCalls store, String directory, Format<T> format) {
+    public static <T> CompletableFuture<NewestBackup<T>> in(
+            AsyncObjectStore store, String directory, Format<T> format) {
         return store.listAll(directory).thenCompose(keys -> among(store, BackupKeys.versions(keys), format));
     }
 
     /** {@code versions} are ascending. It fails only if the store is unavailable. */
     public static <T> CompletableFuture<NewestBackup<T>> among(
-            StoreCalls store, List<BackupKeys.Version> versions, Format<T> format) {
+            AsyncObjectStore store, List<BackupKeys.Version> versions, Format<T> format) {
         return amongCurrent(store, versions, format, LISTINGS_MAX);
     }
 
     /** A cluster that runs may have pruned the listed backups by now, because it has written newer ones. */
     private static <T> CompletableFuture<NewestBackup<T>> amongCurrent(
-            StoreCalls store, List<BackupKeys.Version> versions, Format<T> format, int listingsLeft) {
+            AsyncObjectStore store, List<BackupKeys.Version> versions, Format<T> format, int listingsLeft) {
         return newestReadable(store, versions, format).thenCompose(found -> {
             if (found.notes.isEmpty() || listingsLeft == 0) {
                 return CompletableFuture.completedFuture(found);
@@ -50,16 +51,16 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
     }
 
     private static <T> CompletableFuture<NewestBackup<T>> newestReadable(
-            StoreCalls store, List<BackupKeys.Version> versions, Format<T> format) {
+            AsyncObjectStore store, List<BackupKeys.Version> versions, Format<T> format) {
         if (versions.isEmpty()) {
             return CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()));
         }
         BackupKeys.Version newest = versions.getLast();
-        StoreCalls.Decoder<T> decoder = bytes -> format.decode(newest.key(), bytes);
+        AsyncObjectStore.Decoder<T> decoder = bytes -> format.decode(newest.key(), bytes);
         return store.get(newest.key())
-                .thenCompose(decoder::later)
+                .thenCompose(decoder::decodeToFuture)
                 .thenApply(content -> new NewestBackup<>(Optional.of(content), newest.timeMs(), List.<String>of()))
-                .exceptionallyCompose(failure -> StoreException.isLoss(failure)
+                .exceptionallyCompose(failure -> ObjectStoreException.isLoss(failure)
                         ? newestReadable(store, versions.subList(0, versions.size() - 1), format)
                                 .thenApply(older -> older.inPlaceOf(FutureErrors.unwrap(failure)))
                         : CompletableFuture.failedFuture(failure));

@@ -47,7 +47,7 @@ public record RemoteObject(
     }
 
     public boolean isPage() {
-        return key.endsWith(RemoteKeys.PAGE);
+        return key.endsWith(RemoteObjectKeys.PAGE);
     }
 
     public long producersPosition() {
@@ -56,6 +56,6 @@ public record RemoteObject(
 
     /** The size in the store, of an object that is no page. */
     public long storedBytes() {
-        return producersPosition() + producerBytes + ObjectTrailer.SIZE_BYTES;
+        return producersPosition() + producerBytes + RemoteObjectTrailer.SIZE_BYTES;
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.format;
 
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,23 +12,24 @@ import java.util.SortedMap;
  * @param queues their starts, and the positions of their redrives
  * @param ends each partition is uploaded at least so far. Those without records or without uploads are left out
  */
-public record RestorePoint(List<SavedOffset> groups, List<SavedOffset> queues, SortedMap<PartitionId, Long> ends) {
+public record RestorePoint(
+        List<BackedUpGroupOffset> groups, List<BackedUpGroupOffset> queues, SortedMap<PartitionId, Long> ends) {
     public byte[] encode() {
-        return Envelope.POINT.seal(out -> {
-            Envelope.writeList(out, groups, SavedOffset::write);
-            Envelope.writeList(out, queues, SavedOffset::write);
-            Envelope.writeEnds(out, ends);
+        return RemoteFileEnvelope.POINT.seal(out -> {
+            RemoteFileEnvelope.writeList(out, groups, BackedUpGroupOffset::write);
+            RemoteFileEnvelope.writeList(out, queues, BackedUpGroupOffset::write);
+            RemoteFileEnvelope.writeEnds(out, ends);
         });
     }
 
     /** Decodes a restore point. The key is used only in error messages. */
-    public static RestorePoint decode(String key, byte[] bytes) throws StoreException {
-        return Envelope.POINT.open(
+    public static RestorePoint decode(String key, byte[] bytes) throws ObjectStoreException {
+        return RemoteFileEnvelope.POINT.open(
                 key,
                 bytes,
                 in -> new RestorePoint(
-                        Envelope.readList(in, SavedOffset::read),
-                        Envelope.readList(in, SavedOffset::read),
-                        Envelope.readEnds(in)));
+                        RemoteFileEnvelope.readList(in, BackedUpGroupOffset::read),
+                        RemoteFileEnvelope.readList(in, BackedUpGroupOffset::read),
+                        RemoteFileEnvelope.readEnds(in)));
     }
 }

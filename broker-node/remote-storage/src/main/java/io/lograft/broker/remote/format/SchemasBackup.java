@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.format;
 
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import java.nio.ByteBuffer;
 
 /**
@@ -14,15 +14,15 @@ public record SchemasBackup(int schemaCount, ByteBuffer content) {
     public byte[] encode() {
         byte[] bytes = new byte[content.remaining()];
         content.duplicate().get(bytes);
-        return Envelope.SCHEMAS.seal(out -> {
+        return RemoteFileEnvelope.SCHEMAS.seal(out -> {
             out.writeInt(schemaCount);
             out.write(bytes);
         });
     }
 
     /** Decodes a backup. The key is used only in error messages. */
-    public static SchemasBackup decode(String key, byte[] bytes) throws StoreException {
-        return Envelope.SCHEMAS.open(
+    public static SchemasBackup decode(String key, byte[] bytes) throws ObjectStoreException {
+        return RemoteFileEnvelope.SCHEMAS.open(
                 key, bytes, in -> new SchemasBackup(in.readInt(), ByteBuffer.wrap(in.readAllBytes())));
     }
 }

@@ -1,8 +1,8 @@
 /**
- * The formats of remote storage: object keys ({@link io.lograft.broker.remote.format.RemoteKeys}), the objects that
- * hold record batches ({@link io.lograft.broker.remote.format.ObjectDraft},
- * {@link io.lograft.broker.remote.format.ObjectIndex}), and each partition's list of them
- * ({@link io.lograft.broker.remote.format.Manifest}). {@code docs/internals/format/remote.md} has the layouts.
+ * The formats of remote storage: object keys ({@link io.lograft.broker.remote.format.RemoteObjectKeys}), the objects
+ * that hold record batches ({@link io.lograft.broker.remote.format.RemoteObjectBuilder},
+ * {@link io.lograft.broker.remote.format.RemoteObjectIndex}), and each partition's list of them
+ * ({@link io.lograft.broker.remote.format.RemoteManifest}). {@code docs/internals/format/remote.md} has the layouts.
  *
  * <p>Threading: everything except a builder is immutable.
  *

@@ -1,12 +1,12 @@
 package io.lograft.broker.remote.inspect;
 
-import io.lograft.broker.remote.backup.MetadataSeries;
+import io.lograft.broker.remote.backup.MetadataBackupWriter;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.OffsetsBackup;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.StorageProblem;
@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
  * Verifies that the backups which a cluster restore would use, the newest in each directory, are readable. Blocking;
  * not thread-safe.
  */
-record BackupVerifier(VerificationStep step, ClusterImage image) {
-    void run() throws StoreException {
-        boolean hasMetadata = check(BackupKeys.METADATA, MetadataSeries::decode);
+record BackupVerifier(BucketVerificationStep step, ClusterImage image) {
+    void run() throws ObjectStoreException {
+        boolean hasMetadata = check(BackupKeys.METADATA, MetadataBackupWriter::decode);
         check(BackupKeys.SCHEMAS, SchemasBackup::decode);
         boolean hasPoint = image.supports(Feature.RESTORE_POINTS) && check(BackupKeys.POINTS, RestorePoint::decode);
         if (!hasPoint) {
             check(BackupKeys.GROUPS, OffsetsBackup::decode);
             check(BackupKeys.QUEUES, OffsetsBackup::decode);
-        } else if (!hasMetadata && !check(BackupKeys.METADATA, MetadataSeries::decode)) {
+        } else if (!hasMetadata && !check(BackupKeys.METADATA, MetadataBackupWriter::decode)) {
             // A new cluster may have no backup yet, but it writes its metadata before its first restore point.
             String directory = BackupKeys.METADATA.prefix(image.clusterId());
             found(directory, directory + " has no backup of the metadata");
@@ -35,13 +35,14 @@ record BackupVerifier(VerificationStep step, ClusterImage image) {
     }
 
     /** False if the store has no backup of this kind. */
-    private boolean check(BackupKeys kind, NewestBackup.Format<?> format) throws StoreException {
+    private boolean check(BackupKeys kind, NewestBackup.Format<?> format) throws ObjectStoreException {
         Map<String, List<BackupKeys.Version>> directories =
-                BackupKeys.versions(Awaited.answer(step.store().listAll(kind.prefix(image.clusterId())))).stream()
+                BackupKeys.versions(BlockingStoreCalls.await(step.store().listAll(kind.prefix(image.clusterId()))))
+                        .stream()
                         .collect(Collectors.groupingBy(
                                 BackupKeys.Version::directory, TreeMap::new, Collectors.toList()));
         for (List<BackupKeys.Version> versions : directories.values()) {
-            NewestBackup<?> newest = Awaited.answer(NewestBackup.among(step.store(), versions, format));
+            NewestBackup<?> newest = BlockingStoreCalls.await(NewestBackup.among(step.store(), versions, format));
             newest.notes().forEach(damage -> found(versions.getLast().directory(), damage));
             newest.content().ifPresent(intact -> step.verifiedBackup());
         }

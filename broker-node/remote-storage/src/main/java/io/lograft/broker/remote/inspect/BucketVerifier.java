@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.inspect;
 
-import io.lograft.broker.remote.format.RemoteKeys;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
@@ -19,14 +19,15 @@ import java.util.function.LongSupplier;
  * few seconds, and returns a cursor. The cursor is all the state, so any broker can continue. Blocks; safe for use by
  * several threads.
  */
-public record BucketVerifier(StoreCalls store, VerifiedMetadata metadata, LongSupplier nowMs) {
+public record BucketVerifier(AsyncObjectStore store, BucketVerifierMetadataView metadata, LongSupplier nowMs) {
     /**
      * Runs one step of a verification. Throws only if the store or the controller is unavailable.
      *
      * @param topic empty for all
      */
-    public VerifyStorageResponse verify(Optional<TopicId> topic, VerifyStorageRequest request) throws StoreException {
-        VerificationStep step = new VerificationStep(this, request.getQuick());
+    public VerifyStorageResponse verify(Optional<TopicId> topic, VerifyStorageRequest request)
+            throws ObjectStoreException {
+        BucketVerificationStep step = new BucketVerificationStep(this, request.getQuick());
         ClusterImage image = metadata.confirmed();
         if (topic.isEmpty() && !request.hasCursor()) {
             new BackupVerifier(step, image).run();
@@ -39,22 +40,23 @@ public record BucketVerifier(StoreCalls store, VerifiedMetadata metadata, LongSu
             return step.finish().setCursor(cursor).build();
         }
         String prefix =
-                topic.map(id -> RemoteKeys.ofTopic(image.clusterId(), id)).orElse(image.clusterId() + "/");
-        Optional<String> afterKey = new KeySurvey(step).run(prefix, cursor.getAfterKey());
+                topic.map(id -> RemoteObjectKeys.ofTopic(image.clusterId(), id)).orElse(image.clusterId() + "/");
+        Optional<String> afterKey = new OrphanedObjectScanner(step).run(prefix, cursor.getAfterKey());
         VerifyStorageResponse.Builder response = step.finish();
         afterKey.ifPresent(key -> response.getCursorBuilder().setAfterKey(key));
         return response.build();
     }
 
     private static VerificationCursor verifyPartitions(
-            VerificationStep step, ClusterImage image, Optional<TopicId> topic, VerificationCursor cursor)
-            throws StoreException {
+            BucketVerificationStep step, ClusterImage image, Optional<TopicId> topic, VerificationCursor cursor)
+            throws ObjectStoreException {
         PartitionId first = cursor.getTopicId().isEmpty()
                 ? new PartitionId(new TopicId(0, 0), 0)
                 : new PartitionId(WireBytes.topicId(cursor.getTopicId()), cursor.getPartition());
         for (RemoteLogRecord pointer : topic.map(image.remote()::logs).orElseGet(image.remote()::logs)) {
             PartitionId id = pointer.id();
-            if (id.compareTo(first) < 0 || VerifiedMetadata.pointer(image, id).isEmpty()) {
+            if (id.compareTo(first) < 0
+                    || BucketVerifierMetadataView.pointer(image, id).isEmpty()) {
                 continue;
             }
             VerificationCursor.Builder next = VerificationCursor.newBuilder()
@@ -65,8 +67,9 @@ public record BucketVerifier(StoreCalls store, VerifiedMetadata metadata, LongSu
             }
             boolean isBegun = id.equals(first) && cursor.getEndOffset() > 0;
             long end = isBegun ? cursor.getEndOffset() : pointer.extent().endOffset();
-            String name = VerifiedMetadata.name(image, id.topic()).orElseThrow();
-            long reached = new PartitionVerifier(step, name, pointer, isBegun ? cursor.getOffset() : 0, end).run();
+            String name = BucketVerifierMetadataView.name(image, id.topic()).orElseThrow();
+            long reached =
+                    new RemotePartitionVerifier(step, name, pointer, isBegun ? cursor.getOffset() : 0, end).run();
             if (reached < end) {
                 return next.setOffset(reached).setEndOffset(end).build();
             }

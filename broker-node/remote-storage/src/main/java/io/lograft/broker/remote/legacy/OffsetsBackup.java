@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.legacy;
 
-import io.lograft.broker.remote.format.Envelope;
-import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.format.RemoteFileEnvelope;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.model.PartitionId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -20,36 +20,40 @@ import java.util.TreeMap;
  * @param leaderEpochs of the offsets' partitions at that time. They are stored only together with the stages
  */
 public record OffsetsBackup(
-        List<SavedOffset> offsets, Optional<List<SavedStage>> stages, SortedMap<PartitionId, Integer> leaderEpochs) {
-    public OffsetsBackup(List<SavedOffset> offsets, Optional<List<SavedStage>> stages) {
+        List<BackedUpGroupOffset> offsets,
+        Optional<List<BackedUpGroupCheckpoints>> stages,
+        SortedMap<PartitionId, Integer> leaderEpochs) {
+    public OffsetsBackup(List<BackedUpGroupOffset> offsets, Optional<List<BackedUpGroupCheckpoints>> stages) {
         this(offsets, stages, new TreeMap<>());
     }
 
     /** Readers of version 0.3.0 stop after the offsets, and so ignore the rest. */
     public byte[] encode() {
-        return Envelope.OFFSETS.seal(whole -> {
-            Envelope.writeList(whole, offsets, SavedOffset::write);
+        return RemoteFileEnvelope.OFFSETS.seal(whole -> {
+            RemoteFileEnvelope.writeList(whole, offsets, BackedUpGroupOffset::write);
             if (stages.isPresent()) {
-                Envelope.writeList(whole, stages.get(), SavedStage::write);
+                RemoteFileEnvelope.writeList(whole, stages.get(), BackedUpGroupCheckpoints::write);
                 writeEpochs(whole, leaderEpochs);
             }
         });
     }
 
     /** Decodes a backup. The key is used only in error messages. */
-    public static OffsetsBackup decode(String key, byte[] bytes) throws StoreException {
-        return Envelope.OFFSETS.open(
+    public static OffsetsBackup decode(String key, byte[] bytes) throws ObjectStoreException {
+        return RemoteFileEnvelope.OFFSETS.open(
                 key,
                 bytes,
                 in -> new OffsetsBackup(
-                        Envelope.readList(in, SavedOffset::read),
-                        in.available() == 0 ? Optional.empty() : Optional.of(Envelope.readList(in, SavedStage::read)),
+                        RemoteFileEnvelope.readList(in, BackedUpGroupOffset::read),
+                        in.available() == 0
+                                ? Optional.empty()
+                                : Optional.of(RemoteFileEnvelope.readList(in, BackedUpGroupCheckpoints::read)),
                         in.available() == 0 ? new TreeMap<>() : readEpochs(in)));
     }
 
     static void writeEpochs(DataOutputStream whole, SortedMap<PartitionId, Integer> epochs) throws IOException {
-        Envelope.writeList(whole, epochs.entrySet(), (epoch, out) -> {
-            Envelope.writePartition(out, epoch.getKey());
+        RemoteFileEnvelope.writeList(whole, epochs.entrySet(), (epoch, out) -> {
+            RemoteFileEnvelope.writePartition(out, epoch.getKey());
             out.writeInt(epoch.getValue());
         });
     }
@@ -57,7 +61,7 @@ public record OffsetsBackup(
     static SortedMap<PartitionId, Integer> readEpochs(DataInputStream in) throws IOException {
         SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
         for (int count = in.readInt(); count > 0; count--) {
-            epochs.put(Envelope.readPartition(in), in.readInt());
+            epochs.put(RemoteFileEnvelope.readPartition(in), in.readInt());
         }
         return epochs;
     }

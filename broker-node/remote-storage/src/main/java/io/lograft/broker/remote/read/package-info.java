@@ -1,6 +1,6 @@
 /**
- * Serves the records that only remote storage has. {@link io.lograft.broker.remote.read.RemoteReads} is the source of
- * every reader's batches, and {@link io.lograft.broker.remote.read.RemoteSearch} finds records by time.
+ * Serves the records that only remote storage has. {@link io.lograft.broker.remote.read.RemoteLogReader} is the source
+ * of every reader's batches, and {@link io.lograft.broker.remote.read.RemoteTimestampSearch} finds records by time.
  *
  * <p>Threading: safe for use by several threads. No call waits for the store.
  *

@@ -4,10 +4,10 @@ import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.cluster.ClusterTask.RunResult;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.remote.format.LeaseKey;
+import io.lograft.broker.remote.format.BucketLeaseKey;
+import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prevents this cluster from damaging the remote data of another running cluster. Each cluster renews a
- * {@link LeaseKey} in the bucket, and the store returned by {@link #guard} checks the leases first:
+ * {@link BucketLeaseKey} in the bucket, and the store returned by {@link #guard} checks the leases first:
  *
  * <ul>
  *   <li>A cluster started from a copy of the brokers' files (a <i>twin</i>) has the same id, and so the same keys. A
@@ -58,12 +58,12 @@ public final class BucketLease {
     private final long deleteDelayMs;
 
     /** The leases in this process's first listing after a broker's registration. */
-    private record FirstListing(BrokerImage registered, List<LeaseKey> leases) {
+    private record FirstListing(BrokerImage registered, List<BucketLeaseKey> leases) {
         /**
          * Detects a running original by its renewals. If its metadata does not change, it otherwise looks like its
          * copy's predecessor.
          */
-        boolean showsRenewalByReplaced(LeaseKey lease) {
+        boolean showsRenewalByReplaced(BucketLeaseKey lease) {
             return lease.index() < registered.epoch()
                     && !lease.incarnation().equals(registered.incarnation().toString())
                     && !leases.contains(lease);
@@ -93,12 +93,12 @@ public final class BucketLease {
     }
 
     /** Returns the task that renews this cluster's lease. */
-    public ClusterTask renewal(StoreCalls unguarded) {
+    public ClusterTask renewal(AsyncObjectStore unguarded) {
         return new Renewal(unguarded);
     }
 
-    private CompletableFuture<RunResult> renew(StoreCalls store, ClusterImage image, BrokerImage own) {
-        LeaseKey lease = new LeaseKey(
+    private CompletableFuture<RunResult> renew(AsyncObjectStore store, ClusterImage image, BrokerImage own) {
+        BucketLeaseKey lease = new BucketLeaseKey(
                 image.clusterId(),
                 clock().wallMs() + INTERVALS * intervalMs,
                 own.id(),
@@ -111,7 +111,7 @@ public final class BucketLease {
                         .put(lease.key(), List.of(ByteBuffer.allocate(1)))
                         .thenApply(stored -> former.stream()
                                 .filter(one -> !one.equals(lease) && !isOfRunningTwin(one))
-                                .map(LeaseKey::key)
+                                .map(BucketLeaseKey::key)
                                 .limit(ObjectStore.KEYS_MAX)
                                 .toList()))
                 .thenCompose(spent -> spent.isEmpty() ? CompletableFuture.completedFuture(null) : store.delete(spent))
@@ -125,18 +125,18 @@ public final class BucketLease {
                 });
     }
 
-    public StoreCalls guard(StoreCalls store) {
+    public AsyncObjectStore guard(AsyncObjectStore store) {
         return new Guarded(store);
     }
 
-    private static CompletableFuture<List<LeaseKey>> leasesOf(StoreCalls store, String clusterId) {
-        return store.listAll(LeaseKey.prefix(clusterId))
+    private static CompletableFuture<List<BucketLeaseKey>> leasesOf(AsyncObjectStore store, String clusterId) {
+        return store.listAll(BucketLeaseKey.prefix(clusterId))
                 .thenApply(keys -> keys.stream()
-                        .flatMap(one -> LeaseKey.parse(one.key()).stream())
+                        .flatMap(one -> BucketLeaseKey.parse(one.key()).stream())
                         .toList());
     }
 
-    private CompletableFuture<List<LeaseKey>> ownLeases(StoreCalls store) {
+    private CompletableFuture<List<BucketLeaseKey>> ownLeases(AsyncObjectStore store) {
         ClusterImage before = metadata.get();
         return leasesOf(store, before.clusterId()).thenApply(leases -> {
             for (BrokerImage broker : before.brokers().values()) {
@@ -146,30 +146,30 @@ public final class BucketLease {
         });
     }
 
-    private boolean isOfRunningTwin(LeaseKey lease) {
+    private boolean isOfRunningTwin(BucketLeaseKey lease) {
         FirstListing first = firstListings.get(lease.broker());
         // A dead process's last write may arrive late. It must not hold up deletions for long, whatever its clock said.
         boolean isRenewed = first != null
                 && first.showsRenewalByReplaced(lease)
                 && lease.untilMs() - clock().wallMs() <= 2 * INTERVALS * intervalMs;
-        return lease.untilMs() > clock().wallMs() && (lease.isOfTwin(metadata.get()) || isRenewed);
+        return lease.untilMs() > clock().wallMs() && (lease.isFromClusterCopy(metadata.get()) || isRenewed);
     }
 
-    private CompletableFuture<Void> requireNoTwin(StoreCalls store) {
+    private CompletableFuture<Void> requireNoTwin(AsyncObjectStore store) {
         if (clock().nowMs() < aloneUntilMs) {
             return CompletableFuture.completedFuture(null);
         }
         return ownLeases(store).thenCompose(this::requireNoTwinAmong);
     }
 
-    private CompletableFuture<Void> requireNoTwinAmong(List<LeaseKey> leases) {
+    private CompletableFuture<Void> requireNoTwinAmong(List<BucketLeaseKey> leases) {
         return refuseFor(
                         leases.stream().filter(this::isOfRunningTwin),
                         "another cluster with this id uses remote storage; stop the copy, or give it another remote.storage.url")
                 .thenRun(() -> aloneUntilMs = clock().nowMs() + intervalMs);
     }
 
-    private CompletableFuture<Void> requireNoReader(StoreCalls store, List<String> keys) {
+    private CompletableFuture<Void> requireNoReader(AsyncObjectStore store, List<String> keys) {
         String own = metadata.get().clusterId();
         Set<String> readers = new TreeSet<>();
         keys.forEach(key -> readers.add(key.split("/", 2)[0]));
@@ -179,7 +179,7 @@ public final class BucketLease {
         }
         return new BucketReader(store)
                 .directories()
-                .thenCompose(clusters -> Turns.each(clusters, 1, cluster -> leasesOf(store, cluster)))
+                .thenCompose(clusters -> AsyncLoops.each(clusters, 1, cluster -> leasesOf(store, cluster)))
                 .thenApply(all -> all.stream()
                         .flatMap(List::stream)
                         .filter(lease -> !lease.clusterId().equals(own))
@@ -191,7 +191,7 @@ public final class BucketLease {
     }
 
     /** The leases of these clusters, and of all that go back to one of them. */
-    private static Stream<LeaseKey> withDescendants(Set<String> clusters, List<LeaseKey> leases) {
+    private static Stream<BucketLeaseKey> withDescendants(Set<String> clusters, List<BucketLeaseKey> leases) {
         Set<String> more = new TreeSet<>(clusters);
         leases.stream()
                 .filter(lease -> clusters.contains(lease.source()))
@@ -201,10 +201,10 @@ public final class BucketLease {
                 : withDescendants(more, leases);
     }
 
-    private static CompletableFuture<Void> refuseFor(Stream<LeaseKey> leases, String why) {
+    private static CompletableFuture<Void> refuseFor(Stream<BucketLeaseKey> leases, String why) {
         return leases.findFirst()
-                .map(lease -> CompletableFuture.<Void>failedFuture(
-                        new StoreException(StoreException.Kind.UNAVAILABLE, why + ". Its lease is " + lease.key())))
+                .map(lease -> CompletableFuture.<Void>failedFuture(new ObjectStoreException(
+                        ObjectStoreException.Kind.UNAVAILABLE, why + ". Its lease is " + lease.key())))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -213,9 +213,9 @@ public final class BucketLease {
     }
 
     private final class Renewal implements ClusterTask {
-        private final StoreCalls store;
+        private final AsyncObjectStore store;
 
-        Renewal(StoreCalls store) {
+        Renewal(AsyncObjectStore store) {
             this.store = store;
         }
 
@@ -245,10 +245,10 @@ public final class BucketLease {
         }
     }
 
-    private final class Guarded implements StoreCalls {
-        private final StoreCalls store;
+    private final class Guarded implements AsyncObjectStore {
+        private final AsyncObjectStore store;
 
-        Guarded(StoreCalls store) {
+        Guarded(AsyncObjectStore store) {
             this.store = store;
         }
 
@@ -262,7 +262,7 @@ public final class BucketLease {
                     .handle((leases, failure) -> failure == null
                             ? requireNoTwinAmong(leases)
                             : CompletableFuture.<Void>completedFuture(null))
-                    .thenCompose(verdict -> verdict)
+                    .thenCompose(check -> check)
                     .thenCompose(alone -> store.put(key, parts));
         }
 

@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
-import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -18,19 +18,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Lists the clusters and partitions in a bucket for a restore, with limited concurrency. Thread-safe. */
-public record BucketReader(StoreCalls store) {
+public record BucketReader(AsyncObjectStore store) {
     /** The number of partitions that are processed concurrently. */
-    public static final int WIDTH = 8;
+    public static final int CONCURRENCY = 8;
 
     private static final Pattern IN_PARTITION = Pattern.compile("(\\p{XDigit}{32})/(\\d{1,9})/[^/]+");
 
     /** Creates a reader that retries failed store calls. {@code pause} completes after the given milliseconds. */
-    public static BucketReader patient(StoreCalls store, LongFunction<CompletableFuture<Void>> pause) {
-        return new BucketReader(new PatientStore(store, pause));
+    public static BucketReader retrying(AsyncObjectStore store, LongFunction<CompletableFuture<Void>> pause) {
+        return new BucketReader(new RetryingStore(store, pause));
     }
 
-    Downloads downloads() {
-        return new Downloads(store);
+    RemoteObjectDownloader downloads() {
+        return new RemoteObjectDownloader(store);
     }
 
     CompletableFuture<Boolean> hasKeys(String prefix) {
@@ -41,7 +41,7 @@ public record BucketReader(StoreCalls store) {
     CompletableFuture<List<String>> directories() {
         List<String> names = new ArrayList<>();
         AtomicReference<String> after = new AtomicReference<>("");
-        return Turns.repeat(() -> store.list("", after.get()).thenApply(page -> {
+        return AsyncLoops.repeat(() -> store.list("", after.get()).thenApply(page -> {
                     String key = page.isEmpty() ? "" : page.getFirst().key();
                     int slash = key.indexOf('/');
                     if (slash > 0) {
@@ -64,7 +64,7 @@ public record BucketReader(StoreCalls store) {
         List<T> results = new ArrayList<>();
         Map<PartitionId, List<Listed>> listed = new LinkedHashMap<>();
         AtomicReference<String> after = new AtomicReference<>("");
-        return Turns.repeat(() -> store.list(prefix, after.get()).thenCompose(page -> {
+        return AsyncLoops.repeat(() -> store.list(prefix, after.get()).thenCompose(page -> {
                     for (Listed object : page) {
                         after.set(object.key());
                         partitionOf(prefix, object.key())
@@ -76,7 +76,7 @@ public record BucketReader(StoreCalls store) {
                         // The next page may have more of its keys.
                         complete.removeLast();
                     }
-                    return Turns.each(complete, WIDTH, id -> work.apply(id, listed.get(id)))
+                    return AsyncLoops.each(complete, CONCURRENCY, id -> work.apply(id, listed.get(id)))
                             .thenApply(found -> {
                                 results.addAll(found);
                                 complete.forEach(listed::remove);

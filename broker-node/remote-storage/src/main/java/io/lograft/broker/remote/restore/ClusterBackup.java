@@ -1,12 +1,12 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.remote.backup.MetadataSeries;
+import io.lograft.broker.remote.backup.MetadataBackupWriter;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.remote.legacy.SavedProgress;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackupSet;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -31,13 +31,13 @@ import java.util.stream.Stream;
 record ClusterBackup(
         MetadataBackup metadata,
         NewestBackup<RestorePoint> point,
-        SavedProgress groups,
-        SavedProgress queues,
+        LegacyOffsetBackupSet groups,
+        LegacyOffsetBackupSet queues,
         Optional<SchemasBackup> schemas,
         String schemasClusterId,
         List<String> notes) {
     /** A client may commit any number, and a gap takes a segment for every 2^31 offsets. */
-    private static final long BELIEVED_OFFSET_MAX = 1L << 38;
+    private static final long PLAUSIBLE_OFFSET_MAX = 1L << 38;
 
     /** A backup of the cluster with this id. */
     private record Owned<T>(String clusterId, NewestBackup<T> backup) {}
@@ -49,7 +49,7 @@ record ClusterBackup(
 
     static CompletableFuture<NewestBackup<MetadataBackup>> metadataOf(BucketReader bucket, String clusterId) {
         return versions(bucket, clusterId)
-                .thenCompose(versions -> NewestBackup.among(bucket.store(), versions, MetadataSeries::decode));
+                .thenCompose(versions -> NewestBackup.among(bucket.store(), versions, MetadataBackupWriter::decode));
     }
 
     static CompletableFuture<ClusterBackup> read(BucketReader bucket, String clusterId) {
@@ -68,18 +68,18 @@ record ClusterBackup(
     }
 
     /** A cluster without a restore point may have the older backups of its coordinators. */
-    private static CompletableFuture<SavedProgress> inPlaceOf(
+    private static CompletableFuture<LegacyOffsetBackupSet> inPlaceOf(
             NewestBackup<RestorePoint> point, BucketReader bucket, String clusterId, BackupKeys kind) {
         return point.content().isPresent()
-                ? CompletableFuture.completedFuture(SavedProgress.NONE)
-                : SavedProgress.read(bucket.store(), clusterId, kind);
+                ? CompletableFuture.completedFuture(LegacyOffsetBackupSet.NONE)
+                : LegacyOffsetBackupSet.read(bucket.store(), clusterId, kind);
     }
 
     private static ClusterBackup of(
             NewestBackup<MetadataBackup> metadata,
             NewestBackup<RestorePoint> point,
-            SavedProgress groups,
-            SavedProgress queues,
+            LegacyOffsetBackupSet groups,
+            LegacyOffsetBackupSet queues,
             Owned<SchemasBackup> schemas) {
         List<String> notes = Stream.of(
                         metadata.notes(),
@@ -170,8 +170,8 @@ record ClusterBackup(
                         point.content().stream().flatMap(saved -> Stream.of(saved.groups(), saved.queues())),
                         Stream.of(groups.offsets(), queues.offsets()))
                 .flatMap(List::stream)
-                .filter(saved -> saved.offset() <= BELIEVED_OFFSET_MAX)
-                .collect(Collectors.toMap(SavedOffset::partition, SavedOffset::offset, Math::max));
+                .filter(saved -> saved.offset() <= PLAUSIBLE_OFFSET_MAX)
+                .collect(Collectors.toMap(BackedUpGroupOffset::partition, BackedUpGroupOffset::offset, Math::max));
         return id -> Math.max(
                 read.getOrDefault(id, 0L), image().remote().log(id).extent().endOffset());
     }

@@ -3,19 +3,19 @@ package io.lograft.broker.remote.restore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.RestoreStep;
-import io.lograft.metadata.control.Restoration;
-import io.lograft.metadata.control.RestoreRules;
+import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.RestoreCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.EpochStart;
@@ -41,10 +41,13 @@ public final class ClusterRestore {
 
     /** Stores users, ACLs and quotas in the name of the caller. */
     public interface Access {
-        CompletableFuture<CommandReply> put(List<AccessEntry> entries);
+        CompletableFuture<MetadataCommandReply> put(List<AccessEntry> entries);
     }
 
-    /** Adds the schemas of a backup to the registry. It may be repeated, and fails with a {@link RefusedException}. */
+    /**
+     * Adds the schemas of a backup to the registry. It may be repeated, and fails with a
+     * {@link RequestFailedException}.
+     */
     public interface Schemas {
         /**
          * Restores the schemas, and then makes the next schema id jump {@code jumpCount} times, which is 0 before
@@ -56,7 +59,7 @@ public final class ClusterRestore {
     private final RestoreContext context;
     private final Schemas schemas;
     private final Optional<String> ownUrl;
-    private final RestoredOffsets offsets;
+    private final GroupOffsetRestorer offsets;
     private final CleanupConfig cleanup;
 
     private CompletableFuture<?> lastRun = completedFuture(null);
@@ -66,7 +69,7 @@ public final class ClusterRestore {
             RestoreContext context,
             Optional<String> ownUrl,
             CleanupConfig cleanup,
-            RestoredOffsets offsets,
+            GroupOffsetRestorer offsets,
             Schemas schemas) {
         this.cleanup = cleanup;
         this.schemas = schemas;
@@ -77,15 +80,15 @@ public final class ClusterRestore {
 
     /** Begins when the restores before it on this broker are over. See {@link RestoreFailures#of} for its failures. */
     public CompletableFuture<RestoreClusterResponse> run(RestoreClusterRequest request, Access access) {
-        return completedFuture(null).thenComposeAsync(nothing -> inTurn(request, access), context.loop());
+        return completedFuture(null).thenComposeAsync(nothing -> enqueue(request, access), context.loop());
     }
 
-    private CompletableFuture<RestoreClusterResponse> inTurn(RestoreClusterRequest request, Access access) {
+    private CompletableFuture<RestoreClusterResponse> enqueue(RestoreClusterRequest request, Access access) {
         CompletableFuture<RestoreClusterResponse> run = lastRun.handle((before, failure) -> null)
                 .thenCompose(turn -> context.currentImage())
                 .thenCompose(image -> sourceOf(request, image))
                 .thenCompose(source -> isRestored(image())
-                        ? again(request, source)
+                        ? handleAlreadyRestored(request, source)
                         : ClusterBackup.read(context.bucket(), source)
                                 .thenCompose(backup -> restore(request, backup, access)))
                 .thenCompose(report -> request.getExecute() ? onceSaved(report) : completedFuture(report));
@@ -142,17 +145,17 @@ public final class ClusterRestore {
                 .setUrl(ownUrl.orElse(""))
                 .setExecute(true)
                 .build();
-        return inTurn(request, entries -> completedFuture(withoutCaller(image())))
+        return enqueue(request, entries -> completedFuture(withoutCaller(image())))
                 .whenComplete(ClusterRestore::logOutcome);
     }
 
     /** Only a caller may change users and ACLs. Once that step is over, what is missing was left out on purpose. */
-    private static CommandReply withoutCaller(ClusterImage image) {
+    private static MetadataCommandReply withoutCaller(ClusterImage image) {
         boolean isOver = !image.remote().logs().isEmpty()
                 || image.topics().stream().anyMatch(topic -> topic.restoredEpoch() > 0);
         return isOver
-                ? CommandReply.OK
-                : CommandReply.refused(
+                ? MetadataCommandReply.OK
+                : MetadataCommandReply.refused(
                         ErrorCode.RESTORE_FAILED,
                         "it has stopped before the users and ACLs; run \"lograft cluster restore\" again");
     }
@@ -183,48 +186,49 @@ public final class ClusterRestore {
 
     private CompletableFuture<String> sourceOf(RestoreClusterRequest request, ClusterImage image) {
         if (image.remote().origin().isEmpty()) {
-            refuse(RestoreRules.whyNotEmpty(image));
+            refuse(RestoreCommandHandler.whyNotEmpty(image));
         }
-        return new RestoreSource(ownUrl, context.bucket())
+        return new RestoreSourceResolver(ownUrl, context.bucket())
                 .find(request.getUrl(), image)
                 .thenApply(source -> {
-                    refuse(RestoreRules.obstacle(image(), source));
+                    refuse(RestoreCommandHandler.blockedReason(image(), source));
                     return source;
                 });
     }
 
-    private static void refuse(Optional<String> obstacle) {
-        if (obstacle.isPresent()) {
-            throw RestoreFailures.failed(obstacle.get());
+    private static void refuse(Optional<String> blockedReason) {
+        if (blockedReason.isPresent()) {
+            throw RestoreFailures.failed(blockedReason.get());
         }
     }
 
     /** Nothing is restored twice, or what was deleted since would come back. */
-    private CompletableFuture<RestoreClusterResponse> again(RestoreClusterRequest request, String source) {
+    private CompletableFuture<RestoreClusterResponse> handleAlreadyRestored(
+            RestoreClusterRequest request, String source) {
         boolean takesOver = request.getExecute()
                 && request.getTakeOver()
                 && image().remote().takenOver().isEmpty();
-        CompletableFuture<Optional<String>> obstacle = takesOver
+        CompletableFuture<Optional<String>> blockedReason = takesOver
                 ? ClusterBackup.read(context.bucket(), source).thenCompose(backup -> takeOver(finderIn(backup)))
                 : completedFuture(Optional.empty());
-        return obstacle.thenApply(why -> RestoreReport.ofState(source, image())
+        return blockedReason.thenApply(why -> RestoreReport.ofState(source, image())
                 .setWasComplete(true)
                 .addAllNotes(why.stream().toList())
                 .build());
     }
 
     /** Takes over the source's objects, or returns the reason why it must not. */
-    private CompletableFuture<Optional<String>> takeOver(LogFinder finder) {
-        return finder.all().thenApply(finder::obstacleToTakeOver).thenCompose(obstacle -> {
-            RestoreStep finish = new RestoreStep.Finish(finished(obstacle.isEmpty(), finder.saved()));
+    private CompletableFuture<Optional<String>> takeOver(RestorableLogFinder finder) {
+        return finder.all().thenApply(finder::takeOverBlockedReason).thenCompose(blockedReason -> {
+            RestoreStep finish = new RestoreStep.Finish(finished(blockedReason.isEmpty(), finder.saved()));
             return context.accepted(context.quorum().submit(new MetadataCommand.RestoreFromStorage(finish)))
-                    .thenApply(done -> obstacle);
+                    .thenApply(done -> blockedReason);
         });
     }
 
     /** A clock that is behind the source's must not make objects look older than they are. */
-    private LogFinder finderIn(ClusterBackup backup) {
-        return new LogFinder(
+    private RestorableLogFinder finderIn(ClusterBackup backup) {
+        return new RestorableLogFinder(
                 context.bucket(),
                 backup.image(),
                 Math.max(context.clock().wallMs(), backup.metadata().timeMs()));
@@ -246,14 +250,14 @@ public final class ClusterRestore {
 
     private CompletableFuture<RestoreClusterResponse> restore(
             RestoreClusterRequest request, ClusterBackup backup, Access access) {
-        LogFinder finder = finderIn(backup);
+        RestorableLogFinder finder = finderIn(backup);
         return finder.all().thenCompose(found -> {
             int uploadedEpoch = found.stream()
                     .flatMap(one -> one.log().stream())
                     .flatMap(log -> log.pointer().extent().epochs().stream())
                     .mapToInt(EpochStart::epoch)
                     .reduce(0, Math::max);
-            long numberingMs = Restoration.numberingMs(
+            long numberingMs = MetadataImageRestorer.numberingMs(
                     backup.image(),
                     uploadedEpoch,
                     backup.metadata().timeMs(),
@@ -263,18 +267,19 @@ public final class ClusterRestore {
                     found,
                     numberingMs,
                     new RestoredSettings(backup.image(), image()).topicDefaults(cleanup));
-            Optional<String> obstacle = finder.obstacleToTakeOver(found).filter(why -> request.getTakeOver());
+            Optional<String> blockedReason = finder.takeOverBlockedReason(found).filter(why -> request.getTakeOver());
             ClusterRestoreSteps steps = new ClusterRestoreSteps(
                     backup,
                     plan,
-                    () -> finished(request.getTakeOver() && obstacle.isEmpty(), backup.image()),
-                    Restoration.nextProducerId(backup.image(), numberingMs),
+                    () -> finished(request.getTakeOver() && blockedReason.isEmpty(), backup.image()),
+                    MetadataImageRestorer.nextProducerId(backup.image(), numberingMs),
                     context.random());
-            Run run = new Run(steps, new ManifestCopy(context, finder), access);
-            CompletableFuture<Void> done = request.getExecute() ? Turns.repeat(run::takeStep) : completedFuture(null);
+            Run run = new Run(steps, new RestoreManifestCopier(context, finder), access);
+            CompletableFuture<Void> done =
+                    request.getExecute() ? AsyncLoops.repeat(run::takeStep) : completedFuture(null);
             return done.thenApply(nothing -> RestoreReport.ofCluster(backup, plan, steps.offsetPlan(image()), image())
                     .addAllNotes(steps.notes())
-                    .addAllNotes(obstacle.stream().toList())
+                    .addAllNotes(blockedReason.stream().toList())
                     .build());
         });
     }
@@ -282,10 +287,10 @@ public final class ClusterRestore {
     /** One attempt, which takes one step at a time. */
     private final class Run {
         private final ClusterRestoreSteps steps;
-        private final ManifestCopy copies;
+        private final RestoreManifestCopier copies;
         private final Access access;
 
-        Run(ClusterRestoreSteps steps, ManifestCopy copies, Access access) {
+        Run(ClusterRestoreSteps steps, RestoreManifestCopier copies, Access access) {
             this.steps = steps;
             this.copies = copies;
             this.access = access;
@@ -298,30 +303,32 @@ public final class ClusterRestore {
                 case Step.Decide(MetadataCommand command) ->
                     context.accepted(context.quorum().submit(command));
                 case Step.ClaimNumber(Optional<String> since) ->
-                    new RestoreNumbers(context.bucket())
+                    new RestoreSequenceAllocator(context.bucket())
                             .claim(image().clusterId(), since)
                             .thenAccept(steps::claimed);
                 case Step.RestoreSchemas(SchemasBackup saved, int jumpCount) -> schemas.put(saved, jumpCount);
                 case Step.GrantAccess(List<AccessEntry> entries) -> context.accepted(access.put(entries));
-                case Step.CopyManifests(List<StoredLog> logs) ->
-                    Turns.each(logs, BucketReader.WIDTH, copies::of)
+                case Step.CopyManifests(List<RestorableRemoteLog> logs) ->
+                    AsyncLoops.each(logs, BucketReader.CONCURRENCY, copies::of)
                             .thenAccept(pointers -> steps.copied(
                                     pointers.stream().flatMap(Optional::stream).toList()));
-                case Step.GiveOffsets(List<Offsets> all) ->
-                    Turns.each(all, BucketReader.WIDTH, this::give).thenAccept(refusals -> {
-                        for (int i = 0; i < all.size(); i++) {
-                            if (refusals.get(i).isPresent()) {
-                                steps.refused(all.get(i), refusals.get(i).get());
-                            }
-                        }
-                    });
+                case Step.RestoreOffsets(List<Offsets> all) ->
+                    AsyncLoops.each(all, BucketReader.CONCURRENCY, this::restoreOffsets)
+                            .thenAccept(refusals -> {
+                                for (int i = 0; i < all.size(); i++) {
+                                    if (refusals.get(i).isPresent()) {
+                                        steps.refused(
+                                                all.get(i), refusals.get(i).get());
+                                    }
+                                }
+                            });
                 case Step.Done() -> completedFuture(null);
             };
             return done.thenApply(nothing -> !(step instanceof Step.Done));
         }
 
         /** Restores the offsets of one group or queue, and returns the coordinator's refusal, if any. */
-        private CompletableFuture<Optional<RefusedException>> give(Offsets one) {
+        private CompletableFuture<Optional<RequestFailedException>> restoreOffsets(Offsets one) {
             return (one.isQueue()
                             ? offsets.start(one.name(), one.offsets())
                             : offsets.commit(one.name(), one.offsets()))

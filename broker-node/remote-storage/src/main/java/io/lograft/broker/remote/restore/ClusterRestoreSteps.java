@@ -1,10 +1,10 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.metadata.codec.CommandParts;
+import io.lograft.metadata.codec.MetadataCommandSplitter;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
@@ -12,9 +12,9 @@ import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
-import io.lograft.metadata.control.OffsetJumps;
-import io.lograft.metadata.control.RestoreRules;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.control.OffsetGapPlanner;
+import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  */
 final class ClusterRestoreSteps {
     /** An interruption costs the work on so many partitions or groups at most. */
-    private static final int AT_ONCE = 64;
+    private static final int BATCH_SIZE = 64;
 
     /** What the shell is to do. It asks for the next step once this one has succeeded. */
     sealed interface Step {
@@ -54,16 +54,16 @@ final class ClusterRestoreSteps {
         record GrantAccess(List<AccessEntry> entries) implements Step {}
 
         /** Copies manifests. The result goes to {@link ClusterRestoreSteps#copied}. */
-        record CopyManifests(List<StoredLog> logs) implements Step {}
+        record CopyManifests(List<RestorableRemoteLog> logs) implements Step {}
 
         /** Restores offsets. Each refusal goes to {@link ClusterRestoreSteps#refused}. */
-        record GiveOffsets(List<Offsets> offsets) implements Step {}
+        record RestoreOffsets(List<Offsets> offsets) implements Step {}
 
         record Done() implements Step {}
     }
 
     /** The offsets of one group or queue. */
-    record Offsets(String name, boolean isQueue, List<SavedOffset> offsets) {}
+    record Offsets(String name, boolean isQueue, List<BackedUpGroupOffset> offsets) {}
 
     private enum Phase {
         NUMBER,
@@ -86,7 +86,7 @@ final class ClusterRestoreSteps {
     private final List<String> notes = new ArrayList<>();
     private Phase phase = Phase.NUMBER;
 
-    /** See {@link RestoreNumbers}. It stays 0 in a cluster whose offsets and ids cannot jump. */
+    /** See {@link RestoreSequenceAllocator}. It stays 0 in a cluster whose offsets and ids cannot jump. */
     private int jumpCount;
 
     /** {@code finished} gives the record that ends the restore. */
@@ -143,7 +143,7 @@ final class ClusterRestoreSteps {
                     yield Phase.OFFSETS;
                 }
                 case OFFSETS -> {
-                    giveOffsets(image);
+                    restoreOffsets(image);
                     yield Phase.FINISH;
                 }
                 case FINISH -> {
@@ -172,7 +172,8 @@ final class ClusterRestoreSteps {
     }
 
     private static <T> List<Step> inParts(List<T> items, Function<List<T>, RestoreStep> step) {
-        return CommandParts.of(items, part -> new MetadataCommand.RestoreFromStorage(step.apply(part))).stream()
+        return MetadataCommandSplitter.of(items, part -> new MetadataCommand.RestoreFromStorage(step.apply(part)))
+                .stream()
                 .filter(part -> !part.isEmpty())
                 .map(part -> decision(step.apply(part)))
                 .toList();
@@ -193,12 +194,13 @@ final class ClusterRestoreSteps {
         Stream.concat(plan.topics().stream(), plan.deletedTopics().stream())
                 .flatMap(topic -> topic.logs().stream())
                 .filter(log -> lacksPointer(image, log.id()))
-                .gather(Gatherers.windowFixed(AT_ONCE))
+                .gather(Gatherers.windowFixed(BATCH_SIZE))
                 .forEach(logs -> due.add(new Step.CopyManifests(logs)));
     }
 
     private static boolean lacksPointer(ClusterImage image, PartitionId id) {
-        return RestoreRules.isNew(image, id.topic()) && image.remote().log(id).generation() == 0;
+        return RestoreCommandHandler.isNew(image, id.topic())
+                && image.remote().log(id).generation() == 0;
     }
 
     void copied(List<RemoteLogRecord> pointers) {
@@ -222,49 +224,49 @@ final class ClusterRestoreSteps {
     private List<DeletedTopicRecord> missing(ClusterImage image, List<RestorePlan.PlannedTopic> topics) {
         ToLongFunction<PartitionId> reached = backup.reachedOffsets();
         return topics.stream()
-                .filter(topic -> RestoreRules.isNew(image, topic.id()))
+                .filter(topic -> RestoreCommandHandler.isNew(image, topic.id()))
                 .map(topic -> jumpCount == 0
                         ? topic.shape()
-                        : OffsetJumps.afterUploads(image, topic.shape(), reached, jumpCount))
+                        : OffsetGapPlanner.afterUploads(image, topic.shape(), reached, jumpCount))
                 .toList();
     }
 
-    private void giveOffsets(ClusterImage image) {
-        OffsetPlan offsets = offsetPlan(image);
+    private void restoreOffsets(ClusterImage image) {
+        OffsetRestorePlan offsets = offsetPlan(image);
         Stream.concat(
                         offsets.groups().entrySet().stream()
                                 .map(one -> new Offsets(one.getKey(), false, one.getValue())),
                         offsets.queues().entrySet().stream()
                                 .map(one -> new Offsets(one.getKey(), true, one.getValue())))
-                .gather(Gatherers.windowFixed(AT_ONCE))
-                .forEach(some -> due.add(new Step.GiveOffsets(some)));
+                .gather(Gatherers.windowFixed(BATCH_SIZE))
+                .forEach(some -> due.add(new Step.RestoreOffsets(some)));
     }
 
     /** What an earlier run has adopted counts, as a source that still runs may have uploaded more since. */
-    OffsetPlan offsetPlan(ClusterImage image) {
+    OffsetRestorePlan offsetPlan(ClusterImage image) {
         SortedMap<PartitionId, RemoteExtent> extents = plan.extents();
         if (phase != Phase.NUMBER) {
             extents.keySet().removeIf(id -> image.partition(id).isEmpty());
             extents.replaceAll((id, planned) -> image.remote().log(id).extent());
         }
-        return new OffsetPlan(backup, plan.topics(), extents);
+        return new OffsetRestorePlan(backup, plan.topics(), extents);
     }
 
     /**
      * Throws if another attempt can succeed. Otherwise the name is only noted, because a restore that never ends would
      * keep the cluster from writing backups.
      */
-    void refused(Offsets offsets, RefusedException refusal) {
-        String trouble = "the offsets of " + (offsets.isQueue() ? "queue " : "group ")
-                + TopicRules.abbreviate(offsets.name()) + " are not restored: " + refusal.getMessage();
-        boolean isForGood = switch (refusal.code()) {
+    void refused(Offsets offsets, RequestFailedException refusal) {
+        String message = "the offsets of " + (offsets.isQueue() ? "queue " : "group ")
+                + TopicNameAndConfigValidator.abbreviate(offsets.name()) + " are not restored: " + refusal.getMessage();
+        boolean isPermanent = switch (refusal.code()) {
             case INCONSISTENT_GROUP_PROTOCOL, INVALID_GROUP_ID, INVALID_REQUEST -> true;
             default -> false;
         };
-        if (!isForGood) {
-            throw RestoreFailures.failed(trouble, refusal);
+        if (!isPermanent) {
+            throw RestoreFailures.failed(message, refusal);
         }
-        notes.add(trouble);
+        notes.add(message);
     }
 
     /** Sentences about what was refused. */

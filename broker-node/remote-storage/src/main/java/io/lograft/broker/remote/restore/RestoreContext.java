@@ -1,11 +1,11 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,11 +45,11 @@ public record RestoreContext(
     }
 
     /** Fails with the quorum's refusal. */
-    CompletableFuture<Void> accepted(CompletableFuture<CommandReply> answer) {
+    CompletableFuture<Void> accepted(CompletableFuture<MetadataCommandReply> answer) {
         return answer.thenAcceptAsync(
                 reply -> {
                     if (!reply.isOk()) {
-                        throw new RefusedException(reply.error(), reply.message());
+                        throw new RequestFailedException(reply.error(), reply.message());
                     }
                 },
                 work);

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.FutureErrors;
@@ -13,19 +13,19 @@ import java.util.concurrent.CompletionException;
 public final class RestoreFailures {
     private RestoreFailures() {}
 
-    static RefusedException failed(String message) {
-        return new RefusedException(ErrorCode.RESTORE_FAILED, message);
+    static RequestFailedException failed(String message) {
+        return new RequestFailedException(ErrorCode.RESTORE_FAILED, message);
     }
 
-    static RefusedException failed(String message, Throwable cause) {
-        return new RefusedException(new Failure(ErrorCode.RESTORE_FAILED, message), cause);
+    static RequestFailedException failed(String message, Throwable cause) {
+        return new RequestFailedException(new Failure(ErrorCode.RESTORE_FAILED, message), cause);
     }
 
     /** Returns why a future failed, or empty if that is unexpected. A failure of the store is {@code RESTORE_FAILED}. */
-    public static Optional<RefusedException> of(Throwable thrown) {
+    public static Optional<RequestFailedException> of(Throwable thrown) {
         return switch (FutureErrors.unwrap(thrown)) {
-            case RefusedException known -> Optional.of(known);
-            case StoreException store -> Optional.of(failed(store.getMessage(), store));
+            case RequestFailedException known -> Optional.of(known);
+            case ObjectStoreException store -> Optional.of(failed(store.getMessage(), store));
             default -> Optional.empty();
         };
     }

@@ -1,16 +1,16 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.remote.format.Manifest;
-import io.lograft.broker.remote.format.RetentionSettings;
+import io.lograft.broker.remote.format.BackedUpRetentionSettings;
+import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.Restoration;
-import io.lograft.metadata.control.RestoreRules;
+import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.RestoreCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingTable;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  */
 final class RestorePlan {
     /** A topic as it is created, and those of its partitions that have a manifest. */
-    record PlannedTopic(DeletedTopicRecord shape, List<StoredLog> logs) {
+    record PlannedTopic(DeletedTopicRecord shape, List<RestorableRemoteLog> logs) {
         TopicId id() {
             return shape.topic().id();
         }
@@ -46,22 +46,23 @@ final class RestorePlan {
     private final List<String> notes = new ArrayList<>();
 
     /** {@code defaults} are those of the restored cluster for topics. */
-    RestorePlan(ClusterImage saved, List<LogFinder.Found> found, long wallMs, Map<String, String> defaults) {
+    RestorePlan(ClusterImage saved, List<RestorableLogFinder.Found> found, long wallMs, Map<String, String> defaults) {
         this.defaults = defaults;
         this.saved = saved;
-        this.epochMin = Restoration.epochAt(wallMs);
-        Map<TopicId, List<StoredLog>> logs = found.stream()
+        this.epochMin = MetadataImageRestorer.epochAt(wallMs);
+        Map<TopicId, List<RestorableRemoteLog>> logs = found.stream()
                 .flatMap(one -> one.log().stream())
                 .filter(log -> !log.isGivenUpIn(saved))
                 .collect(Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
         for (TopicImage topic : saved.topics()) {
-            List<StoredLog> own = Optional.ofNullable(logs.remove(topic.id())).orElse(List.of());
+            List<RestorableRemoteLog> own =
+                    Optional.ofNullable(logs.remove(topic.id())).orElse(List.of());
             if (!topic.internal()) {
-                add(RestoreRules.shapeOf(topic), own);
+                add(RestoreCommandHandler.asDeletedTopic(topic), own);
             }
         }
         for (DeletedTopicRecord deleted : saved.remote().deletedTopics().values()) {
-            List<StoredLog> own =
+            List<RestorableRemoteLog> own =
                     Optional.ofNullable(logs.remove(deleted.topic().id())).orElse(List.of());
             deletedTopics.add(planned(deleted, deleted.isPurging() ? List.of() : own));
         }
@@ -70,7 +71,7 @@ final class RestorePlan {
         noteWhatIsLeftOut();
     }
 
-    private void add(DeletedTopicRecord shape, List<StoredLog> logs) {
+    private void add(DeletedTopicRecord shape, List<RestorableRemoteLog> logs) {
         boolean discards = TierConfig.of(shape.topic().configs()).mode() == TierConfig.Mode.DISCARD;
         PlannedTopic planned = planned(shape, discards ? List.of() : logs);
         topics.put(shape.topic().name(), planned);
@@ -78,7 +79,7 @@ final class RestorePlan {
     }
 
     /** A manifest may know of partitions that were added after the backup. */
-    private PlannedTopic planned(DeletedTopicRecord shape, List<StoredLog> logs) {
+    private PlannedTopic planned(DeletedTopicRecord shape, List<RestorableRemoteLog> logs) {
         int partitionCount =
                 logs.stream().mapToInt(log -> log.topic().partitionCount()).reduce(shape.partitionCount(), Math::max);
         int epoch = logs.stream().mapToInt(log -> log.leaderEpoch() + 2).reduce(epochMin, Math::max);
@@ -93,11 +94,12 @@ final class RestorePlan {
     }
 
     /** The former brokers may have differed, so the value counts that keeps most. */
-    private TopicRecord withFormerRetention(TopicRecord topic, List<StoredLog> logs) {
+    private TopicRecord withFormerRetention(TopicRecord topic, List<RestorableRemoteLog> logs) {
         SortedMap<String, String> kept = new TreeMap<>();
         Map<String, String> present = new TreeMap<>(defaults);
-        for (StoredLog log : logs) {
-            kept.putAll(RetentionSettings.neededBeside(present, log.topic().settings()));
+        for (RestorableRemoteLog log : logs) {
+            kept.putAll(BackedUpRetentionSettings.requiredOverrides(
+                    present, log.topic().settings()));
             present.putAll(kept);
         }
         kept.keySet().removeAll(topic.configs().keySet());
@@ -111,11 +113,11 @@ final class RestorePlan {
     }
 
     /** A topic that was created after the backup is described by its manifests. */
-    private void addUnknown(List<StoredLog> logs) {
-        StoredLog newest = logs.stream()
+    private void addUnknown(List<RestorableRemoteLog> logs) {
+        RestorableRemoteLog newest = logs.stream()
                 .max(Comparator.comparingLong(log -> log.pointer().extent().uploadedMs()))
                 .orElseThrow();
-        Manifest.Topic topic = newest.topic();
+        RemoteManifest.Topic topic = newest.topic();
         TopicId id = newest.id().topic();
         if (topics.containsKey(topic.name())) {
             notes.add(

@@ -35,7 +35,7 @@ final class RestoreReport {
     }
 
     static RestoreClusterResponse.Builder ofCluster(
-            ClusterBackup backup, RestorePlan plan, OffsetPlan offsets, ClusterImage image) {
+            ClusterBackup backup, RestorePlan plan, OffsetRestorePlan offsets, ClusterImage image) {
         Collection<AccessEntry> access = backup.image().access().values();
         RestoreClusterResponse.Builder report = ofState(backup.image().clusterId(), image)
                 .setMetadataSavedMs(backup.metadata().timeMs())
@@ -67,7 +67,9 @@ final class RestoreReport {
             int replicaCount = Math.min(topic.shape().replicationFactor(), liveCount);
             report.addTopics(ofTopic(
                             topic.shape(),
-                            topic.logs().stream().map(StoredLog::pointer).toList())
+                            topic.logs().stream()
+                                    .map(RestorableRemoteLog::pointer)
+                                    .toList())
                     .setReplicationFactor(replicaCount));
             if (replicaCount < topic.shape().replicationFactor()) {
                 reduced.add(topic.shape().topic().name());

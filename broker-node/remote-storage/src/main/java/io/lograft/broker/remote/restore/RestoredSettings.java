@@ -3,11 +3,11 @@ package io.lograft.broker.remote.restore;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.remote.format.RetentionSettings;
-import io.lograft.metadata.codec.CommandParts;
+import io.lograft.broker.remote.format.BackedUpRetentionSettings;
+import io.lograft.metadata.codec.MetadataCommandSplitter;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,16 +39,16 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
 
     /** What holds for a topic without settings of its own once these are restored, at brokers with this configuration. */
     Map<String, String> topicDefaults(CleanupConfig configured) {
-        Map<String, String> defaults = RuntimeSettings.topicDefaults(saved, SettingsOwner.ALL_BROKERS);
-        defaults.putAll(RuntimeSettings.topicDefaults(present, SettingsOwner.ALL_BROKERS));
-        return RetentionSettings.completed(defaults, configured);
+        Map<String, String> defaults = DynamicSettings.topicDefaults(saved, SettingsOwner.ALL_BROKERS);
+        defaults.putAll(DynamicSettings.topicDefaults(present, SettingsOwner.ALL_BROKERS));
+        return BackedUpRetentionSettings.withDefaults(defaults, configured);
     }
 
     /** Returns the missing users, ACLs and quotas, in parts that each fit into a command. */
     List<List<AccessEntry>> access() {
         Map<String, List<AccessEntry>> missing = units(saved);
         missing.keySet().removeAll(units(present).keySet());
-        return CommandParts.of(
+        return MetadataCommandSplitter.of(
                         List.copyOf(missing.values()), part -> new MetadataCommand.AlterAccess(joined(part), List.of()))
                 .stream()
                 .map(RestoredSettings::joined)

@@ -1,15 +1,15 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.access.RefusedException;
-import io.lograft.broker.remote.legacy.LostOutput;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.remote.legacy.RestoreOutputLossAnalyzer;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.RestoreStep;
-import io.lograft.metadata.control.RestoreRules;
-import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -81,17 +81,19 @@ public record TopicRestore(RestoreContext context) {
                         () -> RestoreFailures.failed("topic " + name + " was restored, and has been deleted again"));
         RestoreTopicResponse.Builder report = RestoreTopicResponse.newBuilder()
                 .setTopic(RestoreReport.ofTopic(
-                                RestoreRules.shapeOf(topic), image.remote().logs(id))
+                                RestoreCommandHandler.asDeletedTopic(topic),
+                                image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {
             return CompletableFuture.completedFuture(report.setIsComplete(true).build());
         }
-        CompletableFuture<RestoreTopicResponse> writers =
-                new LostOutput(before, id, topic.name()).read(context.bucket().store());
+        CompletableFuture<RestoreTopicResponse> writers = new RestoreOutputLossAnalyzer(before, id, topic.name())
+                .read(context.bucket().store());
         context.loop()
                 .schedule(
-                        WRITERS_WAIT_MS, () -> writers.complete(LostOutput.unknown("remote storage does not answer")));
-        return writers.exceptionally(failure -> LostOutput.unknown(RestoreFailures.of(failure)
+                        WRITERS_WAIT_MS,
+                        () -> writers.complete(RestoreOutputLossAnalyzer.unknown("remote storage does not answer")));
+        return writers.exceptionally(failure -> RestoreOutputLossAnalyzer.unknown(RestoreFailures.of(failure)
                         .orElseThrow(() -> new CompletionException(failure))
                         .getMessage()))
                 .thenApply(found -> report.mergeFrom(found).build());
@@ -105,12 +107,12 @@ public record TopicRestore(RestoreContext context) {
                 .toList();
         if (named.isEmpty()) {
             throw image.topic(name).isPresent() && id.isEmpty()
-                    ? new RefusedException(
+                    ? new RequestFailedException(
                             ErrorCode.TOPIC_ALREADY_EXISTS,
                             "topic " + name + " exists, and no deleted topic has its name")
-                    : new RefusedException(
+                    : new RequestFailedException(
                             ErrorCode.UNKNOWN_TOPIC,
-                            "no deleted topic has the name '" + TopicRules.abbreviate(name) + "'"
+                            "no deleted topic has the name '" + TopicNameAndConfigValidator.abbreviate(name) + "'"
                                     + id.map(wanted -> " and the id " + wanted).orElse("")
                                     + "; only a topic with remote.storage.enable=true is kept, for remote.storage.delete.delay.ms");
         }

@@ -1,22 +1,22 @@
 package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.log.retention.LocalLog;
-import io.lograft.broker.remote.RemoteEffect;
-import io.lograft.broker.remote.RemoteEvent;
+import io.lograft.broker.log.retention.LeaderLogSnapshot;
 import io.lograft.broker.remote.RemoteLog;
-import io.lograft.broker.remote.format.Downloads;
-import io.lograft.broker.remote.format.Manifest;
-import io.lograft.broker.remote.format.ManifestCodec;
-import io.lograft.broker.remote.format.RemoteKeys;
-import io.lograft.broker.remote.format.RetentionSettings;
+import io.lograft.broker.remote.RemoteLogEffect;
+import io.lograft.broker.remote.RemoteLogEvent;
+import io.lograft.broker.remote.format.BackedUpRetentionSettings;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteManifestCodec;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.FailureTrackingObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.StoreException;
-import io.lograft.broker.remote.store.WatchedStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.RemotePart;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -35,35 +35,38 @@ import org.slf4j.LoggerFactory;
 final class RemoteLogRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteLogRuntime.class);
     private static final long WARN_AGAIN_MS = 60_000;
-    private static final RemoteEvent SUCCEEDED = new RemoteEvent.Succeeded();
+    private static final RemoteLogEvent SUCCEEDED = new RemoteLogEvent.Succeeded();
 
-    private final UploadingLeader partition;
-    private final RemoteContext context;
+    private final TieredLeaderPartition partition;
+    private final RemoteStorageContext context;
     private final RemoteLog core;
-    private final Uploads uploads;
-    private final RemoteCatchUp catchUp;
-    private final Driver<RemoteEvent, RemoteEffect> driver;
-    private boolean isLooking;
+    private final RemoteUploadQueue uploads;
+    private final RemoteStorageLeaderCatchUp catchUp;
+    private final StateMachineDriver<RemoteLogEvent, RemoteLogEffect> driver;
+    private boolean isSnapshotPending;
 
     /** True if an effect completed while a snapshot was pending, so that the snapshot may predate it. */
-    private boolean isLookOutdated;
+    private boolean isSnapshotOutdated;
 
     private boolean isStopped;
     private long warnAtMs = Long.MIN_VALUE;
-    private Optional<WatchedStore.Incident> lastFailure = Optional.empty();
+    private Optional<FailureTrackingObjectStore.Incident> lastFailure = Optional.empty();
 
     RemoteLogRuntime(
-            UploadingLeader partition,
+            TieredLeaderPartition partition,
             RemoteLog core,
-            Uploads uploads,
-            Interceptor<RemoteEvent, RemoteEffect> interceptor) {
+            RemoteUploadQueue uploads,
+            StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> interceptor) {
         this.partition = partition;
         this.context = partition.context();
         this.core = core;
         this.uploads = uploads;
-        this.catchUp = new RemoteCatchUp(partition, this::warn);
-        this.driver = new Driver<>(
-                core::on, Driver.Shell.of(this::execute), context.loop().clock()::nowMs, interceptor);
+        this.catchUp = new RemoteStorageLeaderCatchUp(partition, this::warn);
+        this.driver = new StateMachineDriver<>(
+                core::on,
+                StateMachineDriver.Shell.of(this::execute),
+                context.loop().clock()::nowMs,
+                interceptor);
     }
 
     /** Stops if this leadership has ended, and returns true if it is stopped. */
@@ -79,37 +82,37 @@ final class RemoteLogRuntime {
         return core.overdueMs(context.loop().clock().nowMs());
     }
 
-    UploadState state() {
-        return new UploadState(overdueMs(), lastFailure);
+    RemoteUploadStatus state() {
+        return new RemoteUploadStatus(overdueMs(), lastFailure);
     }
 
     void uploadNow(long belowOffset) {
-        core.hasten(belowOffset);
-        look();
+        core.requestUploadBelow(belowOffset);
+        tick();
     }
 
-    void look() {
-        Optional<RemotePart> replica = partition.replica().map(PartitionRuntime::remote);
-        if (isStopped || isLooking || replica.isEmpty()) {
+    void tick() {
+        Optional<ReplicaRemoteStorage> replica = partition.replica().map(PartitionRuntime::remote);
+        if (isStopped || isSnapshotPending || replica.isEmpty()) {
             return;
         }
         if (replica.get().awaits(partition.leaderEpoch())) {
             catchUp.begin(replica.get());
             return;
         }
-        isLooking = true;
-        isLookOutdated = false;
-        context.when(replica.get().look(partition.leaderEpoch()), (log, failure) -> {
-            isLooking = false;
-            if (isLookOutdated) {
-                look();
+        isSnapshotPending = true;
+        isSnapshotOutdated = false;
+        context.when(replica.get().describeLog(partition.leaderEpoch()), (log, failure) -> {
+            isSnapshotPending = false;
+            if (isSnapshotOutdated) {
+                tick();
             } else {
-                log.ifPresent(this::show);
+                log.ifPresent(this::tickCore);
             }
         });
     }
 
-    private void show(LocalLog log) {
+    private void tickCore(LeaderLogSnapshot log) {
         ClusterImage image = context.image().get();
         if (!partition.isLedIn(image)) {
             return;
@@ -120,14 +123,14 @@ final class RemoteLogRuntime {
         String name = deleted.map(marker -> marker.topic().name()).orElse(topic.name());
         // A replica that has not applied the image's settings yet would continue uploads that are turned off.
         if (TierConfig.of(topic.configs()).mode() == log.tier().mode()) {
-            driver.on(new RemoteEvent.Looked(
+            driver.on(new RemoteLogEvent.Tick(
                     log,
                     image.remote().log(partition.id()),
-                    new Manifest.Topic(
+                    new RemoteManifest.Topic(
                             name,
                             topic.partitions().size(),
                             topic.replicationFactor(),
-                            RetentionSettings.completed(topic.ownSettings(), log.cleanup())),
+                            BackedUpRetentionSettings.withDefaults(topic.ownSettings(), log.cleanup())),
                     context.loop().clock().wallMs(),
                     deleted.filter(marker -> !marker.hasTail(partition.id().partition()))
                             .isPresent()));
@@ -138,65 +141,67 @@ final class RemoteLogRuntime {
         }
     }
 
-    private void execute(RemoteEffect effect) {
-        context.when(answerTo(effect), (answer, failure) -> {
+    private void execute(RemoteLogEffect effect) {
+        context.when(resultOf(effect), (result, failure) -> {
             if (failure == null) {
-                driver.on(answer);
+                driver.on(result);
             } else {
                 warn(failure);
-                driver.on(StoreException.isLoss(failure) ? new RemoteEvent.Lost() : new RemoteEvent.Failed());
+                driver.on(
+                        ObjectStoreException.isLoss(failure) ? new RemoteLogEvent.Lost() : new RemoteLogEvent.Failed());
             }
-            isLookOutdated = true;
-            look();
+            isSnapshotOutdated = true;
+            tick();
         });
     }
 
-    private CompletableFuture<RemoteEvent> answerTo(RemoteEffect effect) {
-        Downloads downloads = context.downloads();
+    private CompletableFuture<RemoteLogEvent> resultOf(RemoteLogEffect effect) {
+        RemoteObjectDownloader downloader = context.downloads();
         return switch (effect) {
-            case RemoteEffect.LoadManifest load ->
-                downloads.manifest(load.key()).thenApply(RemoteEvent.ManifestLoaded::new);
-            case RemoteEffect.LoadPage load -> downloads.page(load.page()).thenApply(RemoteEvent.PageLoaded::new);
-            case RemoteEffect.FindObjects find -> findObjects(find);
-            case RemoteEffect.Upload upload -> uploads.add(partition, upload);
-            case RemoteEffect.StoreManifest store ->
+            case RemoteLogEffect.LoadManifest load ->
+                downloader.manifest(load.key()).thenApply(RemoteLogEvent.ManifestLoaded::new);
+            case RemoteLogEffect.LoadPage load ->
+                downloader.page(load.page()).thenApply(RemoteLogEvent.PageLoaded::new);
+            case RemoteLogEffect.FindObjects find -> findObjects(find);
+            case RemoteLogEffect.Upload upload -> uploads.add(partition, upload);
+            case RemoteLogEffect.StoreManifest store ->
                 store.page()
-                        .map(page -> put(page.key(), ManifestCodec.encodePage(page.objects())))
+                        .map(page -> put(page.key(), RemoteManifestCodec.encodePage(page.objects())))
                         .orElseGet(() -> CompletableFuture.completedFuture(null))
-                        .thenCompose(done -> put(store.key(), ManifestCodec.encode(store.manifest())))
+                        .thenCompose(done -> put(store.key(), RemoteManifestCodec.encode(store.manifest())))
                         .thenApply(done -> SUCCEEDED);
-            case RemoteEffect.Commit commit ->
+            case RemoteLogEffect.Commit commit ->
                 context.submit(new MetadataCommand.CommitRemoteLog(
                                 context.self().get(), partition.leaderEpoch(), commit.pointer()))
                         .thenApply(done -> SUCCEEDED);
-            case RemoteEffect.ConfirmTail confirm ->
+            case RemoteLogEffect.ConfirmTail confirm ->
                 context.submit(new MetadataCommand.ConfirmTail(
                                 context.self().get(), partition.leaderEpoch(), partition.id()))
                         .thenApply(done -> SUCCEEDED);
-            case RemoteEffect.ListKeys list ->
+            case RemoteLogEffect.ListKeys list ->
                 context.store()
                         .listAll(list.prefix())
                         .thenApply(listed ->
                                 listed.stream().map(ObjectStore.Listed::key).toList())
-                        .thenCompose(keys -> downloads
+                        .thenCompose(keys -> downloader
                                 .objects(list.entries())
-                                .thenApply(objects -> new RemoteEvent.KeysListed(keys, objects)));
-            case RemoteEffect.Delete delete ->
+                                .thenApply(objects -> new RemoteLogEvent.KeysListed(keys, objects)));
+            case RemoteLogEffect.Delete delete ->
                 context.store().delete(delete.keys()).thenApply(done -> SUCCEEDED);
         };
     }
 
-    private CompletableFuture<RemoteEvent> findObjects(RemoteEffect.FindObjects find) {
+    private CompletableFuture<RemoteLogEvent> findObjects(RemoteLogEffect.FindObjects find) {
         // The outcome of the search is news, even shortly after the warning about the manifest.
         warnAtMs = Long.MIN_VALUE;
         List<String> formerPrefixes = context.image().get().remote().formerClusters().stream()
-                .map(cluster -> RemoteKeys.ofPartition(cluster, partition.id()))
+                .map(cluster -> RemoteObjectKeys.ofPartition(cluster, partition.id()))
                 .toList();
-        return new ObjectSearch(context.store(), find.extent())
+        return new LostManifestRebuilder(context.store(), find.extent())
                 .run(find.prefix(), formerPrefixes)
                 .thenApply(entries -> {
                     LOG.warn("{}: the lost manifest is rebuilt from the objects in remote storage", partition.name());
-                    return new RemoteEvent.ObjectsFound(entries);
+                    return new RemoteLogEvent.ObjectsFound(entries);
                 });
     }
 
@@ -204,9 +209,9 @@ final class RemoteLogRuntime {
         return context.store().put(key, List.of(ByteBuffer.wrap(bytes)));
     }
 
-    private void warn(StoreException failure) {
-        lastFailure =
-                Optional.of(new WatchedStore.Incident(context.loop().clock().wallMs(), failure.getMessage()));
+    private void warn(ObjectStoreException failure) {
+        lastFailure = Optional.of(
+                new FailureTrackingObjectStore.Incident(context.loop().clock().wallMs(), failure.getMessage()));
         long nowMs = context.loop().clock().nowMs();
         if (nowMs >= warnAtMs && partition.isLedIn(context.image().get())) {
             warnAtMs = nowMs + WARN_AGAIN_MS;

@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.s3;
 
-import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.broker.remote.store.S3SettingNames;
 import java.net.URI;
 import java.util.Optional;
@@ -25,9 +25,9 @@ record BucketAddress(
     /** Stores that have no regions expect this one in signatures. */
     private static final String USUAL_REGION = "us-east-1";
 
-    /** The URL and the access must have passed {@link S3Access#faultWith}. */
-    static BucketAddress at(String url, S3Access access) {
-        String[] parts = url.substring(S3Access.SCHEME.length()).split("/", -1);
+    /** The URL and the access must have passed {@link S3ConnectionSettings#faultWith}. */
+    static BucketAddress at(String url, S3ConnectionSettings access) {
+        String[] parts = url.substring(S3ConnectionSettings.SCHEME.length()).split("/", -1);
         String prefix = Stream.of(parts)
                 .skip(1)
                 .filter(part -> !part.isEmpty())
@@ -45,7 +45,7 @@ record BucketAddress(
 
     @Override
     public String toString() {
-        return S3Access.SCHEME + name + "/" + prefix
+        return S3ConnectionSettings.SCHEME + name + "/" + prefix
                 + endpoint.map(address -> " at " + address).orElse(" in " + region);
     }
 }

@@ -35,7 +35,7 @@ final class S3Failures {
         String reason = failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null
                 ? refused(refusal, bucket, permission)
                 : unanswered(failure, bucket);
-        return oneLine(without(used, reason));
+        return oneLine(redact(used, reason));
     }
 
     /** Explains a response that no S3 store would send. */
@@ -130,7 +130,7 @@ final class S3Failures {
     }
 
     /** Hides the secret key and session token, because a store may quote the request in its response. */
-    private static String without(AwsCredentials used, String text) {
+    private static String redact(AwsCredentials used, String text) {
         String rest = text.replace(used.secretAccessKey(), "[hidden]");
         return used instanceof AwsSessionCredentials session ? rest.replace(session.sessionToken(), "[hidden]") : rest;
     }

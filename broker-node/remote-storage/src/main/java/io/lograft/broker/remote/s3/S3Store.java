@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.s3;
 
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.S3Access;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -68,11 +68,11 @@ public final class S3Store implements ObjectStore {
     private final BucketAddress bucket;
     private final SdkHttpClient http;
     private final Duration callMax;
-    private final CredentialSource source;
+    private final S3CredentialSource source;
     private final S3Client s3;
 
-    /** Sends no request. The URL and the access must have passed {@link S3Access#faultWith}. */
-    public static S3Store open(String url, S3Access access) {
+    /** Sends no request. The URL and the access must have passed {@link S3ConnectionSettings#faultWith}. */
+    public static S3Store open(String url, S3ConnectionSettings access) {
         return new S3Store(
                 BucketAddress.at(url, access), System.getenv(), AwsClients.http(access.proxy()), AwsClients.CALL_MAX);
     }
@@ -81,25 +81,25 @@ public final class S3Store implements ObjectStore {
         this.bucket = bucket;
         this.http = http;
         this.callMax = callMax;
-        source = CredentialSource.of(bucket, environment, http);
+        source = S3CredentialSource.of(bucket, environment, http);
         s3 = AwsClients.s3(bucket, http);
     }
 
     @Override
-    public void put(String key, List<ByteBuffer> parts) throws StoreException {
+    public void put(String key, List<ByteBuffer> parts) throws ObjectStoreException {
         put(key, parts, null);
     }
 
     /** Returns false if the key exists. A store that does not know {@code If-None-Match} may replace the object. */
-    public boolean putIfAbsent(String key, List<ByteBuffer> parts) throws StoreException {
+    public boolean putIfAbsent(String key, List<ByteBuffer> parts) throws ObjectStoreException {
         return put(key, parts, "*");
     }
 
-    private boolean put(String key, List<ByteBuffer> parts, String ifNoneMatch) throws StoreException {
+    private boolean put(String key, List<ByteBuffer> parts, String ifNoneMatch) throws ObjectStoreException {
         String name = name(key);
         long sizeBytes = parts.stream().mapToLong(ByteBuffer::remaining).sum();
-        RequestBody body =
-                RequestBody.fromContentProvider(() -> new PartsStream(parts), sizeBytes, "application/octet-stream");
+        RequestBody body = RequestBody.fromContentProvider(
+                () -> new ByteBufferListInputStream(parts), sizeBytes, "application/octet-stream");
         String md5 = md5(parts);
         Optional<PutObjectResponse> stored = call(Action.WRITE, key, sizeBytes, options -> {
             try {
@@ -135,7 +135,7 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
-    public byte[] get(String key) throws StoreException {
+    public byte[] get(String key) throws ObjectStoreException {
         String name = name(key);
         return call(
                 Action.READ,
@@ -147,7 +147,7 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
-    public byte[] get(String key, long position, int sizeBytes) throws StoreException {
+    public byte[] get(String key, long position, int sizeBytes) throws ObjectStoreException {
         String name = name(key);
         String range = "bytes=" + position + "-" + (position + sizeBytes - 1);
         return call(Action.READ, key, sizeBytes, options -> {
@@ -181,7 +181,7 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
-    public List<Listed> list(String prefix, String afterKey) throws StoreException {
+    public List<Listed> list(String prefix, String afterKey) throws ObjectStoreException {
         String folder = name(prefix);
         ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
                 .bucket(bucket.name())
@@ -228,7 +228,7 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
-    public void delete(List<String> keys) throws StoreException {
+    public void delete(List<String> keys) throws ObjectStoreException {
         List<ObjectIdentifier> objects = new ArrayList<>();
         for (String key : keys) {
             objects.add(ObjectIdentifier.builder().key(name(key)).build());
@@ -274,7 +274,7 @@ public final class S3Store implements ObjectStore {
         return true;
     }
 
-    private void deleteAlone(String key) throws StoreException {
+    private void deleteAlone(String key) throws ObjectStoreException {
         String name = name(key);
         try {
             call(
@@ -283,17 +283,17 @@ public final class S3Store implements ObjectStore {
                     0,
                     options -> s3.deleteObject(
                             delete -> delete.bucket(bucket.name()).key(name).overrideConfiguration(options)));
-        } catch (StoreException failed) {
-            if (failed.kind() != StoreException.Kind.MISSING) {
+        } catch (ObjectStoreException failed) {
+            if (failed.kind() != ObjectStoreException.Kind.MISSING) {
                 throw failed;
             }
         }
     }
 
     /** Keys come from manifests, which may be damaged or forged, and some stores resolve two dots as a path would. */
-    private String name(String key) throws StoreException {
+    private String name(String key) throws ObjectStoreException {
         if (("/" + key + "/").contains("/../")) {
-            throw StoreException.damaged(key, "its key leads out of " + bucket);
+            throw ObjectStoreException.damaged(key, "its key leads out of " + bucket);
         }
         return bucket.prefix() + key;
     }
@@ -301,7 +301,7 @@ public final class S3Store implements ObjectStore {
     /** The SDK's exceptions are not kept as causes, because they may quote the request. */
     private <T> T call(
             Action action, String subject, long sizeBytes, Function<AwsRequestOverrideConfiguration, T> request)
-            throws StoreException {
+            throws ObjectStoreException {
         AwsCredentials credentials;
         try {
             credentials = source.provider().resolveCredentials();
@@ -316,15 +316,15 @@ public final class S3Store implements ObjectStore {
         } catch (RuntimeException failed) { // On a malformed answer the SDK throws others than its own, too.
             // A missing bucket, or a server that is not S3, has the status 404 as well.
             if (failed instanceof NoSuchKeyException && action != Action.WRITE && action != Action.LIST) {
-                throw StoreException.missing(subject);
+                throw ObjectStoreException.missing(subject);
             }
             throw unavailable(action, subject, S3Failures.explain(failed, bucket, action.permission, credentials));
         }
     }
 
-    private StoreException unavailable(Action action, String subject, String reason) {
-        return new StoreException(
-                StoreException.Kind.UNAVAILABLE,
+    private ObjectStoreException unavailable(Action action, String subject, String reason) {
+        return new ObjectStoreException(
+                ObjectStoreException.Kind.UNAVAILABLE,
                 "cannot " + action.verb + " " + subject + " in " + bucket + ": " + reason);
     }
 

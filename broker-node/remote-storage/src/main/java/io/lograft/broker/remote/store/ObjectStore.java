@@ -18,13 +18,13 @@ public interface ObjectStore extends AutoCloseable {
      * Writes the remaining bytes of the parts as one object, durably, and whole or not at all. Leaves the buffers as
      * they are. After a failure the object may exist, or appear later.
      */
-    void put(String key, List<ByteBuffer> parts) throws StoreException;
+    void put(String key, List<ByteBuffer> parts) throws ObjectStoreException;
 
     /** Reads a whole object. */
-    byte[] get(String key) throws StoreException;
+    byte[] get(String key) throws ObjectStoreException;
 
     /** A range of at least one byte. The result is shorter, or empty, if the object ends before the range does. */
-    byte[] get(String key, long position, int sizeBytes) throws StoreException;
+    byte[] get(String key, long position, int sizeBytes) throws ObjectStoreException;
 
     /**
      * The first objects whose keys begin with the prefix and sort after a key, ascending. An empty list is the end.
@@ -32,10 +32,10 @@ public interface ObjectStore extends AutoCloseable {
      * @param prefix empty, or ends with a slash
      * @param afterKey empty to begin with the first
      */
-    List<Listed> list(String prefix, String afterKey) throws StoreException;
+    List<Listed> list(String prefix, String afterKey) throws ObjectStoreException;
 
     /** Deletes up to {@link #KEYS_MAX} objects. A missing one is no failure. After a failure any of them may be left. */
-    void delete(List<String> keys) throws StoreException;
+    void delete(List<String> keys) throws ObjectStoreException;
 
     @Override
     default void close() {}

@@ -29,7 +29,7 @@ final class ScatteredReadsTest {
             "local.retention.bytes=1",
             "remote.upload.interval.ms=1000");
     private final List<Long> offsets = new ArrayList<>(TieredBroker.range(0, COUNT));
-    private CachedLog log;
+    private CachingQueueLog log;
 
     @BeforeEach
     void uploadRecords() {
@@ -40,9 +40,11 @@ final class ScatteredReadsTest {
         }
         broker.pass(10_000);
         assertThat(broker.log().logStartOffset()).isGreaterThan(COUNT - 300);
-        QueueLeaders.Local local = new QueueLeaders.Local(null, broker.reader(), broker.offsets(), null, 1 << 20);
-        QueueContext context = new QueueContext(broker::image, local, null, null, new QueueMemory(1 << 20), null, null);
-        log = new CachedLog(context, broker.replica(), 0, broker.replica().loop(), () -> {});
+        BrokerQueueService.Local local =
+                new BrokerQueueService.Local(null, broker.reader(), broker.offsets(), null, 1 << 20);
+        QueueContext context =
+                new QueueContext(broker::image, local, null, null, new QueueMemoryBudget(1 << 20), null, null);
+        log = new CachingQueueLog(context, broker.replica(), 0, broker.replica().loop(), () -> {});
     }
 
     private Optional<QueueBatch> read(long offset) {
@@ -77,6 +79,6 @@ final class ScatteredReadsTest {
         log.close();
 
         assertThat(read(1)).isEmpty();
-        assertThat(log.obstacle()).startsWith("the log cannot be read");
+        assertThat(log.blockedReason()).startsWith("the log cannot be read");
     }
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.format.Manifest;
-import io.lograft.broker.remote.format.ManifestCodec;
-import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteManifestCodec;
 import io.lograft.broker.remote.format.RemoteObject;
-import io.lograft.broker.remote.store.StoreException;
-import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.StorageProblem;
@@ -50,10 +50,10 @@ final class BucketVerifierTest {
         assertThat(broker.manifest().entries()).anyMatch(RemoteObject::isPage);
     }
 
-    private void verify() throws StoreException {
+    private void verify() throws ObjectStoreException {
         BucketVerifier verifier = new BucketVerifier(
-                new ThreadedStoreCalls(broker.store, this::request, new ThreadedStoreCalls.Counts()),
-                new VerifiedMetadata(broker::image, () -> CompletableFuture.completedFuture(null)),
+                new ThreadedAsyncObjectStore(broker.store, this::request, new ThreadedAsyncObjectStore.Counts()),
+                new BucketVerifierMetadataView(broker::image, () -> CompletableFuture.completedFuture(null)),
                 () -> nowMs);
         VerifyStorageRequest.Builder request = VerifyStorageRequest.newBuilder().setQuick(isQuick);
         steps.clear();
@@ -86,7 +86,7 @@ final class BucketVerifierTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1_000, 60_000})
-    void eachObjectIsVerifiedOnceHoweverSlowTheStoreIs(long eachRequestMs) throws StoreException {
+    void eachObjectIsVerifiedOnceHoweverSlowTheStoreIs(long eachRequestMs) throws ObjectStoreException {
         requestMs = eachRequestMs;
 
         verify();
@@ -104,7 +104,7 @@ final class BucketVerifierTest {
     }
 
     @Test
-    void everyFlippedByteOfAnObjectIsFound() throws StoreException {
+    void everyFlippedByteOfAnObjectIsFound() throws ObjectStoreException {
         RemoteObject object = broker.objects().get(4);
         byte[] bytes = broker.store.objects.get(object.key());
         for (int at = 0; at < bytes.length; at++) {
@@ -119,20 +119,20 @@ final class BucketVerifierTest {
     }
 
     @Test
-    void everyMissingKeyIsNamedAndMakesNoOtherALeftover() throws StoreException {
+    void everyMissingKeyIsNamedAndMakesNoOtherALeftover() throws ObjectStoreException {
         for (String key : List.copyOf(broker.store.objects.keySet())) {
             byte[] bytes = broker.store.objects.remove(key);
             verify();
             assertThat(problems())
                     .extracting(StorageProblem::getMessage)
-                    .containsExactly(StoreException.missing(key).getMessage());
+                    .containsExactly(ObjectStoreException.missing(key).getMessage());
             assertThat(unnamed()).isEmpty();
             broker.store.objects.put(key, bytes);
         }
     }
 
     @Test
-    void aQuickVerificationFindsWrongSizesWithOneRequestForEachObject() throws StoreException {
+    void aQuickVerificationFindsWrongSizesWithOneRequestForEachObject() throws ObjectStoreException {
         List<RemoteObject> objects = broker.objects();
         broker.store.objects.compute(objects.get(0).key(), (key, bytes) -> Arrays.copyOf(bytes, 10));
         broker.store.objects.compute(objects.get(1).key(), (key, bytes) -> Arrays.copyOf(bytes, bytes.length + 1));
@@ -147,23 +147,23 @@ final class BucketVerifierTest {
                         second -> assertThat(second.getMessage()).contains("it is longer"));
         assertThat(objectCount()).isEqualTo(objects.size() - 2);
         assertThat(broker.store.calls)
-                .filteredOn(call -> call.endsWith(RemoteKeys.OBJECT))
+                .filteredOn(call -> call.endsWith(RemoteObjectKeys.OBJECT))
                 .hasSameSizeAs(objects);
     }
 
     @Test
-    void aManifestMustMatchItsPointerAndHaveNoGap() throws StoreException {
-        Manifest good = broker.manifest();
+    void aManifestMustMatchItsPointerAndHaveNoGap() throws ObjectStoreException {
+        RemoteManifest good = broker.manifest();
         List<RemoteObject> withGap = new ArrayList<>(good.entries());
         RemoteObject dropped = withGap.remove(1);
-        Map<String, Manifest> wrong = Map.of(
+        Map<String, RemoteManifest> wrong = Map.of(
                 "it lists no object for the offsets " + dropped.baseOffset() + " to " + (dropped.nextOffset() - 1),
-                new Manifest(good.id(), good.generation(), good.topic(), good.extent(), 0, withGap),
+                new RemoteManifest(good.id(), good.generation(), good.topic(), good.extent(), 0, withGap),
                 "it describes generation 1 ",
-                new Manifest(good.id(), 1, good.topic(), good.extent(), 0, good.entries()));
+                new RemoteManifest(good.id(), 1, good.topic(), good.extent(), 0, good.entries()));
 
-        for (Map.Entry<String, Manifest> fault : wrong.entrySet()) {
-            broker.store.objects.put(broker.pointer().manifestKey(), ManifestCodec.encode(fault.getValue()));
+        for (Map.Entry<String, RemoteManifest> fault : wrong.entrySet()) {
+            broker.store.objects.put(broker.pointer().manifestKey(), RemoteManifestCodec.encode(fault.getValue()));
             verify();
             assertThat(problems())
                     .singleElement()
@@ -179,7 +179,7 @@ final class BucketVerifierTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void uploadsAndExpiryBeforeAnyRequestRaiseNoAlarm(int requestsBefore) throws StoreException {
+    void uploadsAndExpiryBeforeAnyRequestRaiseNoAlarm(int requestsBefore) throws ObjectStoreException {
         int[] count = {0};
         beforeEachRequest = () -> {
             if (count[0]++ == requestsBefore) {
@@ -197,7 +197,7 @@ final class BucketVerifierTest {
     }
 
     @Test
-    void aMissingObjectIsFoundWhileTheManifestKeepsChanging() throws StoreException {
+    void aMissingObjectIsFoundWhileTheManifestKeepsChanging() throws ObjectStoreException {
         String key = broker.objects().get(1).key();
         broker.store.objects.remove(key);
         beforeEachRequest = () -> {
@@ -213,11 +213,13 @@ final class BucketVerifierTest {
     }
 
     @Test
-    void leftoversAndUnknownTopicsAreReportedAndKept() throws StoreException {
-        RemoteKeys own = new RemoteKeys(RemoteKeys.ofPartition("cluster", TieredBroker.ORDERS), 0);
-        String leftover = own.key(RemoteKeys.OBJECT, broker.objects().get(4).baseOffset(), 7);
-        String underWay = own.key(RemoteKeys.OBJECT, broker.pointer().extent().endOffset(), 7);
-        String unknown = RemoteKeys.ofTopic("cluster", new TopicId(9, 9)) + "0/anything";
+    void leftoversAndUnknownTopicsAreReportedAndKept() throws ObjectStoreException {
+        RemoteObjectKeys own = new RemoteObjectKeys(RemoteObjectKeys.ofPartition("cluster", TieredBroker.ORDERS), 0);
+        String leftover =
+                own.key(RemoteObjectKeys.OBJECT, broker.objects().get(4).baseOffset(), 7);
+        String underWay =
+                own.key(RemoteObjectKeys.OBJECT, broker.pointer().extent().endOffset(), 7);
+        String unknown = RemoteObjectKeys.ofTopic("cluster", new TopicId(9, 9)) + "0/anything";
         List.of(leftover, underWay, unknown, "cluster/backup/newest", "other" + unknown)
                 .forEach(key -> broker.store.objects.put(key, new byte[5]));
         Map<String, byte[]> before = new TreeMap<>(broker.store.objects);
@@ -232,7 +234,7 @@ final class BucketVerifierTest {
     }
 
     @Test
-    void aDeletedTopicIsVerifiedWhileItCanBeRestored() throws StoreException {
+    void aDeletedTopicIsVerifiedWhileItCanBeRestored() throws ObjectStoreException {
         broker.store.objects.remove(broker.objects().getFirst().key());
         broker.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
 
@@ -248,8 +250,10 @@ final class BucketVerifierTest {
 
     @Test
     void aStoreThatFailsIsNoDamage() {
-        broker.store.refuses = call -> call.endsWith(RemoteKeys.OBJECT);
+        broker.store.refuses = call -> call.endsWith(RemoteObjectKeys.OBJECT);
 
-        assertThatThrownBy(this::verify).isInstanceOf(StoreException.class).hasMessageContaining("no answer");
+        assertThatThrownBy(this::verify)
+                .isInstanceOf(ObjectStoreException.class)
+                .hasMessageContaining("no answer");
     }
 }

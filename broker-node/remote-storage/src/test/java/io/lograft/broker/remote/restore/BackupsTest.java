@@ -6,10 +6,10 @@ import static io.lograft.broker.remote.restore.RestoreRig.upload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.SavedOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +23,13 @@ final class BackupsTest {
 
     private final TieredBroker broker = RestoreRig.tiered();
     private final List<ShardOffsets> shards = new ArrayList<>();
-    private final Backups backups = RestoreRig.backUpAtVersion6(
+    private final ClusterBackupRuntime backups = RestoreRig.backUpAtVersion6(
             broker, () -> shards, partitions -> CompletableFuture.completedFuture(Map.of()));
 
     private void coordinate(int leaderEpoch, long... offsets) {
-        List<SavedOffset> saved = new ArrayList<>();
+        List<BackedUpGroupOffset> saved = new ArrayList<>();
         for (long offset : offsets) {
-            saved.add(new SavedOffset("größe", ORDERS, offset, "text"));
+            saved.add(new BackedUpGroupOffset("größe", ORDERS, offset, "text"));
         }
         shards.clear();
         shards.add(new ShardOffsets(BackupKeys.GROUPS, 7, leaderEpoch, saved));
@@ -61,7 +61,7 @@ final class BackupsTest {
 
         assertThat(newest().metadata().image().topic("orders").orElseThrow().configs())
                 .containsEntry("retention.bytes", "15");
-        assertThat(newest().groups().offsets()).containsExactly(new SavedOffset("größe", ORDERS, 15, "text"));
+        assertThat(newest().groups().offsets()).containsExactly(new BackedUpGroupOffset("größe", ORDERS, 15, "text"));
         assertThat(keys(broker, METADATA, "")).hasSize(10);
         assertThat(keys(broker, GROUPS, "")).hasSize(2);
         assertThat(backups.recency().offsetsSavedMs()).isEqualTo(newest().offsetsMs());
@@ -83,7 +83,9 @@ final class BackupsTest {
         coordinate(2, 9);
         coordinate(1, 5);
 
-        assertThat(newest().groups().offsets()).extracting(SavedOffset::offset).containsExactly(9L);
+        assertThat(newest().groups().offsets())
+                .extracting(BackedUpGroupOffset::offset)
+                .containsExactly(9L);
     }
 
     /** If the topic is restored, records of later epochs take the offsets beyond its uploads. */
@@ -129,7 +131,9 @@ final class BackupsTest {
         broker.store.objects.get(keys(broker, GROUPS, "").getLast())[15]++;
         broker.store.objects.get(keys(broker, METADATA, "").getLast())[40]++;
 
-        assertThat(newest().groups().offsets()).extracting(SavedOffset::offset).containsExactly(5L);
+        assertThat(newest().groups().offsets())
+                .extracting(BackedUpGroupOffset::offset)
+                .containsExactly(5L);
         assertThat(newest().metadata().image().topic("orders").orElseThrow().configs())
                 .doesNotContainKey("retention.bytes");
         assertThat(newest().notes()).hasSize(2).allMatch(note -> note.contains("is damaged"));

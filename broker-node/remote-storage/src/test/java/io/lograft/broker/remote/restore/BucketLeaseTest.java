@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.format.LeaseKey;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.format.BucketLeaseKey;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -29,11 +29,11 @@ final class BucketLeaseTest {
     private static final List<ByteBuffer> BYTE = List.of(ByteBuffer.allocate(1));
 
     private final TieredBroker original = RestoreRig.tiered();
-    private final StoreCalls store = RestoreRig.bucket(original).store();
+    private final AsyncObjectStore store = RestoreRig.bucket(original).store();
     private boolean isRunning = true;
     private Duration interval = Duration.ofSeconds(1);
     private ClusterImage copied;
-    private StoreCalls ofOriginal;
+    private AsyncObjectStore ofOriginal;
     private List<String> objects;
 
     @BeforeEach
@@ -45,14 +45,14 @@ final class BucketLeaseTest {
         objects = RestoreRig.keys(original, "cluster/", ".log");
     }
 
-    private StoreCalls start(Supplier<ClusterImage> image) {
+    private AsyncObjectStore start(Supplier<ClusterImage> image) {
         BrokerRef self = image.get().broker(RestoreRig.SELF).orElseThrow().ref();
         BucketLease lease = new BucketLease(() -> self, image, original.loop(), interval, DELAY_MS);
         new ClusterTaskRunner(self.id(), image, original.loop(), BrokerMetrics.NONE).start(lease.renewal(store));
         return lease.guard(store);
     }
 
-    private StoreCalls restartWith(ClusterImage image) {
+    private AsyncObjectStore restartWith(ClusterImage image) {
         BrokerImage former = image.broker(RestoreRig.SELF).orElseThrow();
         long epoch = image.index() + 1;
         ClusterImage registered = image.apply(
@@ -69,7 +69,7 @@ final class BucketLeaseTest {
         return start(() -> registered);
     }
 
-    private StoreCalls restore(String clusterId) {
+    private AsyncObjectStore restore(String clusterId) {
         List<MetadataRecord> records = new ArrayList<>(copied.toRecords());
         records.replaceAll(record -> record instanceof MetadataRecord.ClusterRecord
                 ? new MetadataRecord.ClusterRecord(clusterId, MetadataVersion.LATEST)
@@ -80,12 +80,12 @@ final class BucketLeaseTest {
     }
 
     private static void assertRefused(CompletableFuture<Void> call, String why) {
-        assertThat(call.exceptionNow()).isInstanceOf(StoreException.class).hasMessageContaining(why);
+        assertThat(call.exceptionNow()).isInstanceOf(ObjectStoreException.class).hasMessageContaining(why);
     }
 
     @Test
     void aStartedCopyChangesNothingUntilTheOriginalIsGone() {
-        StoreCalls copy = restartWith(copied);
+        AsyncObjectStore copy = restartWith(copied);
         original.pass(60_000);
 
         assertRefused(copy.delete(objects), "another cluster with this id");
@@ -96,7 +96,8 @@ final class BucketLeaseTest {
         isRunning = false;
         original.pass(15_000);
         assertThat(copy.put("cluster/a", BYTE)).isCompleted();
-        assertThat(RestoreRig.keys(original, LeaseKey.prefix("cluster"), "")).hasSize(1);
+        assertThat(RestoreRig.keys(original, BucketLeaseKey.prefix("cluster"), ""))
+                .hasSize(1);
     }
 
     @Test
@@ -106,7 +107,7 @@ final class BucketLeaseTest {
         ClusterImage quiet = original.image();
         start(() -> quiet);
         original.pass(5_000);
-        StoreCalls copy = restartWith(quiet);
+        AsyncObjectStore copy = restartWith(quiet);
         original.pass(70_000);
 
         assertRefused(copy.delete(objects), "another cluster with this id");
@@ -118,7 +119,7 @@ final class BucketLeaseTest {
         start(() -> isRunning ? original.image() : ClusterImage.empty());
         original.pass(1_000);
         isRunning = false;
-        StoreCalls restarted = restartWith(original.image());
+        AsyncObjectStore restarted = restartWith(original.image());
         original.pass(70_000);
 
         assertThat(restarted.delete(objects)).isCompleted();
@@ -133,7 +134,7 @@ final class BucketLeaseTest {
 
     @Test
     void aTakeOverWaitsUntilTheOriginalHasBeenGoneForTheDelay() {
-        StoreCalls second = restore("second");
+        AsyncObjectStore second = restore("second");
         original.pass(2 * DELAY_MS);
         isRunning = false;
         original.pass(DELAY_MS);
@@ -146,7 +147,7 @@ final class BucketLeaseTest {
     @Test
     void aTakeOverSparesWhatAnotherRestoredClusterReads() {
         isRunning = false;
-        StoreCalls second = restore("second");
+        AsyncObjectStore second = restore("second");
         restore("third");
         original.pass(2 * DELAY_MS);
 

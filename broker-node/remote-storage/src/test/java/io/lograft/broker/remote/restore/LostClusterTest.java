@@ -8,19 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.BlockedUser;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.backup.Backups;
-import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.RemoteKeys;
-import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.OffsetsBackup;
-import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -81,9 +81,10 @@ final class LostClusterTest {
                                 0,
                                 0,
                                 List.of(
-                                        new SavedOffset("billing", ORDERS, 70, ""),
-                                        new SavedOffset("ahead", ORDERS, 900, ""))),
-                        new ShardOffsets(BackupKeys.QUEUES, 0, 0, List.of(new SavedOffset("jobs", ORDERS, 80, "")))));
+                                        new BackedUpGroupOffset("billing", ORDERS, 70, ""),
+                                        new BackedUpGroupOffset("ahead", ORDERS, 900, ""))),
+                        new ShardOffsets(
+                                BackupKeys.QUEUES, 0, 0, List.of(new BackedUpGroupOffset("jobs", ORDERS, 80, "")))));
         backUpSchemas(original);
         original.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("mallory")), List.of()));
         original.submit(new MetadataCommand.AlterSettings(
@@ -101,7 +102,7 @@ final class LostClusterTest {
     }
 
     private static void backUpSchemas(TieredBroker broker) {
-        new SchemaSeries<>(
+        new SchemaBackupWriter<>(
                         RestoreRig.backupContext(broker),
                         () -> Optional.of(SCHEMAS),
                         () -> CompletableFuture.completedFuture(null),
@@ -110,18 +111,19 @@ final class LostClusterTest {
     }
 
     private ClusterRestore restore() {
-        RestoredOffsets coordinators = new RestoredOffsets() {
+        GroupOffsetRestorer coordinators = new GroupOffsetRestorer() {
             @Override
-            public CompletableFuture<Void> commit(String group, List<SavedOffset> saved) {
+            public CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> saved) {
                 if (refusals.containsKey(group)) {
-                    return CompletableFuture.failedFuture(new RefusedException(refusals.get(group), "it is refused"));
+                    return CompletableFuture.failedFuture(
+                            new RequestFailedException(refusals.get(group), "it is refused"));
                 }
                 offsets.put(group, saved.getFirst().offset());
                 return CompletableFuture.completedFuture(null);
             }
 
             @Override
-            public CompletableFuture<Void> start(String queue, List<SavedOffset> saved) {
+            public CompletableFuture<Void> start(String queue, List<BackedUpGroupOffset> saved) {
                 return commit("queue " + queue, saved);
             }
         };
@@ -129,7 +131,7 @@ final class LostClusterTest {
                 RestoreRig.context(second), Optional.of(URL), cleanup, coordinators, (saved, jumpCount) -> {
                     if (refusals.containsKey("schemas")) {
                         return CompletableFuture.failedFuture(
-                                new RefusedException(refusals.get("schemas"), "an id is taken"));
+                                new RequestFailedException(refusals.get("schemas"), "an id is taken"));
                     }
                     schemas.add(saved);
                     return CompletableFuture.completedFuture(null);
@@ -233,7 +235,7 @@ final class LostClusterTest {
     void aBrokerWithAnOldCopyOfTheRegistrySavesNothingUntilItHasCaughtUp() {
         AtomicReference<SchemasBackup> copy = new AtomicReference<>(new SchemasBackup(1, ByteBuffer.allocate(1)));
         List<String> saved = keys(original, BackupKeys.SCHEMAS.prefix("cluster"), "");
-        SchemaSeries<SchemasBackup> successor = new SchemaSeries<>(
+        SchemaBackupWriter<SchemasBackup> successor = new SchemaBackupWriter<>(
                 RestoreRig.backupContext(original),
                 () -> Optional.of(copy.get()),
                 () -> copy.get().equals(SCHEMAS)
@@ -331,7 +333,7 @@ final class LostClusterTest {
                 ClusterBackup.read(RestoreRig.bucket(second), "second").join();
 
         assertThat(backup.point().content().orElseThrow().queues())
-                .extracting(SavedOffset::offset)
+                .extracting(BackedUpGroupOffset::offset)
                 .containsExactly(80L);
         assertThat(backup.schemas()).contains(SCHEMAS);
         assertThat(backup.lastKnownRestore()).contains("cluster");
@@ -409,7 +411,7 @@ final class LostClusterTest {
 
         assertThat(keys(second, "cluster/", ""))
                 .isEqualTo(keys(original, "cluster/", ".log").stream()
-                        .filter(key -> RemoteKeys.parse(key).orElseThrow().number() >= 100)
+                        .filter(key -> RemoteObjectKeys.parse(key).orElseThrow().number() >= 100)
                         .toList());
         assertThat(second.readFrom(100)).isEqualTo(range(100, 150));
         second.deleteTopic();
@@ -450,7 +452,7 @@ final class LostClusterTest {
 
     @Test
     void theBackupsOfAnUnfinishedRestoreAreBehind() {
-        Backups backups = RestoreRig.backUpAtVersion6(
+        ClusterBackupRuntime backups = RestoreRig.backUpAtVersion6(
                 second, List::of, partitions -> CompletableFuture.completedFuture(Map.of()));
         second.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Begin("cluster", 5)));
         second.pass(20_000);
@@ -468,7 +470,7 @@ final class LostClusterTest {
 
     private void startTakeOverCleanup(long delayMs) {
         ClusterTaskRunner tasks = second.newTaskRunner();
-        TakenOverKeys cleanup = new TakenOverKeys(RestoreRig.context(second), delayMs);
+        FormerClusterObjectCleaner cleanup = new FormerClusterObjectCleaner(RestoreRig.context(second), delayMs);
         tasks.start(cleanup);
         tasks.tickNow(cleanup);
     }
@@ -610,7 +612,7 @@ final class LostClusterTest {
     void anOffsetDoesNotPassRecordsThatWereWrittenAfterItsBackup() {
         lose(key -> key.startsWith(BackupKeys.POINTS.prefix("cluster")));
         OffsetsBackup legacy = new OffsetsBackup(
-                List.of(new SavedOffset("ahead", ORDERS, 900, "")),
+                List.of(new BackedUpGroupOffset("ahead", ORDERS, 900, "")),
                 Optional.of(List.of()),
                 new TreeMap<>(Map.of(ORDERS, 0)));
         second.store.objects.put(
@@ -674,9 +676,9 @@ final class LostClusterTest {
         second.store.refuses = call -> true;
 
         assertThatThrownBy(() -> run(from(URL)))
-                .isInstanceOf(RefusedException.class)
+                .isInstanceOf(RequestFailedException.class)
                 .hasMessageContaining("no answer");
-        assertThat(second.store.calls).hasSize(PatientStore.ATTEMPTS);
+        assertThat(second.store.calls).hasSize(RetryingStore.ATTEMPTS);
     }
 
     @Test

@@ -6,21 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.Backups;
-import io.lograft.broker.remote.backup.LedParts;
-import io.lograft.broker.remote.backup.RestorePoints;
-import io.lograft.broker.remote.backup.RestorePoints.PointOutcome;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.RestorePointQueryHandler;
+import io.lograft.broker.remote.backup.RestorePointWriter;
+import io.lograft.broker.remote.backup.RestorePointWriter.PointOutcome;
 import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.inspect.BucketVerifier;
-import io.lograft.broker.remote.inspect.VerifiedMetadata;
-import io.lograft.broker.remote.legacy.ShardBackups;
-import io.lograft.broker.remote.point.PointDraft;
-import io.lograft.broker.remote.point.PointDraft.PendingTransaction;
-import io.lograft.broker.remote.point.PointObstacle;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.inspect.BucketVerifierMetadataView;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
+import io.lograft.broker.remote.point.RestorePointBlockedReason;
+import io.lograft.broker.remote.point.RestorePointBuilder;
+import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicDefaults;
@@ -49,11 +49,11 @@ final class RestorePointsTest {
 
     private final TieredBroker broker = new TieredBroker(Long.MAX_VALUE, 1 << 20, "remote.storage.enable=true");
     private final Map<String, Long> committed = new TreeMap<>();
-    private Supplier<List<SavedOffset>> queue = List::of;
+    private Supplier<List<BackedUpGroupOffset>> queue = List::of;
     private CompletableFuture<Void> schemas = completedFuture(null);
     private Set<PendingTransaction> pending = Set.of();
     private int coordinatorEpoch;
-    private RestorePoints points;
+    private RestorePointWriter points;
 
     @BeforeEach
     void start() {
@@ -70,14 +70,15 @@ final class RestorePointsTest {
                     false));
         }
         BackupContext context = RestoreRig.backupContext(broker);
-        LedParts parts =
-                new LedParts(broker::image, this::shards, broker.offsets(), broker.registry(), broker.uploads());
-        ShardBackups legacy = new ShardBackups(context, this::shards, partitions -> completedFuture(Map.of()));
-        Backups backups = new Backups(
+        RestorePointQueryHandler parts = new RestorePointQueryHandler(
+                broker::image, this::shards, broker.offsets(), broker.registry(), broker.uploads());
+        LegacyOffsetBackupScheduler legacy =
+                new LegacyOffsetBackupScheduler(context, this::shards, partitions -> completedFuture(Map.of()));
+        ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
-                new RestorePoints.PointSources(
+                new RestorePointWriter.PointSources(
                         () -> completedFuture(null),
-                        (leader, asked) -> parts.answer(asked),
+                        (leader, asked) -> parts.handle(asked),
                         RestoreRig.schemas(context, () -> schemas)),
                 legacy,
                 MINUTE_MS);
@@ -89,8 +90,8 @@ final class RestorePointsTest {
     }
 
     private CompletableFuture<List<ShardOffsets>> shards() {
-        List<SavedOffset> groups = committed.entrySet().stream()
-                .map(group -> new SavedOffset(group.getKey(), ORDERS, group.getValue(), ""))
+        List<BackedUpGroupOffset> groups = committed.entrySet().stream()
+                .map(group -> new BackedUpGroupOffset(group.getKey(), ORDERS, group.getValue(), ""))
                 .toList();
         return completedFuture(List.of(
                 new ShardOffsets(BackupKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
@@ -118,8 +119,8 @@ final class RestorePointsTest {
         return broker.await(points.takeNow(18_000));
     }
 
-    private void assertWaitsFor(PointObstacle.Cause cause, String text) {
-        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(new PointObstacle(cause, text)));
+    private void assertWaitsFor(RestorePointBlockedReason.Cause cause, String text) {
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(new RestorePointBlockedReason(cause, text)));
         assertThat(points.status().delayMsBy(cause)).isGreaterThan(15_000);
     }
 
@@ -165,14 +166,14 @@ final class RestorePointsTest {
         committed.put("audit", 1L);
         broker.pass(MINUTE_MS);
 
-        assertThat(newest().groups()).extracting(SavedOffset::offset).containsExactly(1L, 3L);
+        assertThat(newest().groups()).extracting(BackedUpGroupOffset::offset).containsExactly(1L, 3L);
     }
 
     @Test
     void anOperatorsPointHasAllThatCameBeforeTheCallEvenIfAnotherWasUnderWay() {
         broker.store.refuses = call -> call.startsWith("put");
         work(1);
-        assertWaitsFor(PointObstacle.Cause.UPLOAD, "records are not uploaded yet in orders-0");
+        assertWaitsFor(RestorePointBlockedReason.Cause.UPLOAD, "records are not uploaded yet in orders-0");
         assertThat(savedOffset()).isEqualTo(2);
 
         work(1);
@@ -183,20 +184,20 @@ final class RestorePointsTest {
         assertThat(savedOffset()).isEqualTo(4);
         assertThat(broker.pointer().extent().endOffset()).isEqualTo(4);
         assertThat(backup().image().topic("orders").orElseThrow().configs()).containsEntry("retention.bytes", "77777");
-        assertThat(points.status().obstacle()).isEmpty();
+        assertThat(points.status().blockedReason()).isEmpty();
     }
 
     @Test
     void thePointComesAfterItsSchemasAndItsMetadata() {
         work(1);
         schemas = CompletableFuture.failedFuture(new IllegalStateException("the registry has no leader"));
-        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(PointObstacle.SCHEMAS));
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(RestorePointBlockedReason.SCHEMAS));
 
         schemas = completedFuture(null);
         broker.alter("retention.bytes=77777");
         broker.store.refuses = call -> call.startsWith("put") && call.contains("/metadata/");
 
-        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(PointObstacle.STORE));
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(RestorePointBlockedReason.STORE));
         assertThat(savedOffset()).isEqualTo(2);
     }
 
@@ -204,7 +205,7 @@ final class RestorePointsTest {
     void aDeposedCoordinatorIsNotBelieved() {
         coordinatorEpoch = -1;
 
-        assertWaitsFor(PointObstacle.Cause.COORDINATOR, "no coordinator answers for __consumer_offsets-0");
+        assertWaitsFor(RestorePointBlockedReason.Cause.COORDINATOR, "no coordinator answers for __consumer_offsets-0");
     }
 
     @Test
@@ -212,7 +213,7 @@ final class RestorePointsTest {
         broker.write(1);
         pending = Set.of(new PendingTransaction(7, 1));
 
-        assertWaitsFor(PointObstacle.Cause.TRANSACTION, "a transaction is open in __consumer_offsets-0");
+        assertWaitsFor(RestorePointBlockedReason.Cause.TRANSACTION, "a transaction is open in __consumer_offsets-0");
 
         committed.put("stage", 3L);
         pending = Set.of();
@@ -236,7 +237,7 @@ final class RestorePointsTest {
     void aPartitionWithoutALeaderIsNamed() {
         broker.dropDisk();
 
-        assertWaitsFor(PointObstacle.Cause.LEADER, "no leader answers for orders-0");
+        assertWaitsFor(RestorePointBlockedReason.Cause.LEADER, "no leader answers for orders-0");
     }
 
     @Test
@@ -246,7 +247,7 @@ final class RestorePointsTest {
         broker.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
 
         assertWaitsFor(
-                PointObstacle.Cause.UPLOAD,
+                RestorePointBlockedReason.Cause.UPLOAD,
                 "records are not uploaded yet in " + broker.image().nameOf(ORDERS));
     }
 
@@ -263,38 +264,41 @@ final class RestorePointsTest {
     void aQueuesStartIsReadAfterThePositionOfItsRedrives() {
         AtomicLong readCount = new AtomicLong();
         queue = () -> List.of(
-                SavedOffset.ofQueue("jobs", ORDERS, readCount.incrementAndGet(), OptionalInt.of(0)),
-                SavedOffset.ofQueue("jobs", ORDERS, readCount.get(), OptionalInt.empty()));
+                BackedUpGroupOffset.ofQueue("jobs", ORDERS, readCount.incrementAndGet(), OptionalInt.of(0)),
+                BackedUpGroupOffset.ofQueue("jobs", ORDERS, readCount.get(), OptionalInt.empty()));
 
         takeNow();
 
-        assertThat(newest().queues()).extracting(SavedOffset::isStart).containsExactly(false, true);
-        assertThat(newest().queues()).extracting(SavedOffset::offset).containsExactly(1L, 2L);
+        assertThat(newest().queues()).extracting(BackedUpGroupOffset::isStart).containsExactly(false, true);
+        assertThat(newest().queues()).extracting(BackedUpGroupOffset::offset).containsExactly(1L, 2L);
     }
 
     @Test
     void anOpenTransactionIsNamedAndRecordsThatAreLostMeanwhileAreNotWaitedFor() {
-        PointDraft draft = new PointDraft();
+        RestorePointBuilder draft = new RestorePointBuilder();
         for (int turn = 0; turn < 4; turn++) {
             draft.advance(broker.image());
-            draft.questions()
+            draft.queries()
                     .get(RestoreRig.SELF)
-                    .forEach(asked ->
-                            draft.take(new PointDraft.PartAnswer(asked.partition(), List.of(), Set.of(), 0, 2, 9)));
+                    .forEach(asked -> draft.onResponse(new RestorePointBuilder.PartitionResponse(
+                            asked.partition(), List.of(), Set.of(), 0, 2, 9)));
         }
-        assertThat(draft.obstacle())
-                .contains(new PointObstacle(PointObstacle.Cause.TRANSACTION, "a transaction is open in orders-0"));
+        assertThat(draft.blockedReason())
+                .contains(new RestorePointBlockedReason(
+                        RestorePointBlockedReason.Cause.TRANSACTION, "a transaction is open in orders-0"));
 
-        draft.take(new PointDraft.PartAnswer(ORDERS, List.of(), Set.of(), 0, 2, 2));
+        draft.onResponse(new RestorePointBuilder.PartitionResponse(ORDERS, List.of(), Set.of(), 0, 2, 2));
 
-        assertThat(draft.advance(broker.image())).isEqualTo(PointDraft.Step.COMPLETE);
+        assertThat(draft.advance(broker.image())).isEqualTo(RestorePointBuilder.Step.COMPLETE);
     }
 
     @Test
     void aRestoreRaisesExpiredOffsetsAndReadsNewPartitionsWhole() {
-        OffsetPlan plan = planWith(5, 9);
+        OffsetRestorePlan plan = planWith(5, 9);
 
-        assertThat(plan.groups().get("stage")).extracting(SavedOffset::offset).containsExactly(5L, 5L);
+        assertThat(plan.groups().get("stage"))
+                .extracting(BackedUpGroupOffset::offset)
+                .containsExactly(5L, 5L);
         assertThat(plan.atRisk()).isEmpty();
     }
 
@@ -303,16 +307,16 @@ final class RestorePointsTest {
         assertThat(planWith(0, 1).atRisk()).singleElement().asString().contains("stage", "orders");
     }
 
-    private OffsetPlan planWith(long startOffset, long endOffset) {
+    private OffsetRestorePlan planWith(long startOffset, long endOffset) {
         RemoteExtent extent = new RemoteExtent(false, startOffset, endOffset, 1, 1, 1, List.of());
-        return new OffsetPlan(
+        return new OffsetRestorePlan(
                 backup(),
                 new RestorePlan(backup().image(), List.of(), broker.wallMs(), Map.of()).topics(),
                 new TreeMap<>(Map.of(ORDERS, extent, new PartitionId(ORDERS.topic(), 1), extent)));
     }
 
     @Test
-    void verifyingFindsADamagedPointAndAnOperatorsPointReplacesIt() throws StoreException {
+    void verifyingFindsADamagedPointAndAnOperatorsPointReplacesIt() throws ObjectStoreException {
         assertThat(verify().getBackupCount()).isEqualTo(2);
         String key = RestoreRig.keys(broker, POINTS, "").getLast();
         broker.store.objects.get(key)[12]++;
@@ -324,7 +328,7 @@ final class RestorePointsTest {
     }
 
     @Test
-    void verifyingMissesTheMetadataAndAnOperatorsPointSavesThemAgain() throws StoreException {
+    void verifyingMissesTheMetadataAndAnOperatorsPointSavesThemAgain() throws ObjectStoreException {
         broker.store.objects.keySet().removeIf(key -> key.contains("/metadata/"));
         assertThat(verify().getProblemsList()).singleElement().asString().contains("no backup of the metadata");
 
@@ -333,10 +337,10 @@ final class RestorePointsTest {
         assertThat(verify().getProblemsList()).isEmpty();
     }
 
-    private VerifyStorageResponse verify() throws StoreException {
+    private VerifyStorageResponse verify() throws ObjectStoreException {
         return new BucketVerifier(
                         RestoreRig.bucket(broker).store(),
-                        new VerifiedMetadata(broker::image, () -> completedFuture(null)),
+                        new BucketVerifierMetadataView(broker::image, () -> completedFuture(null)),
                         broker::nowMs)
                 .verify(Optional.empty(), VerifyStorageRequest.getDefaultInstance());
     }

@@ -7,18 +7,18 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.BackupPart;
-import io.lograft.broker.remote.backup.Backups;
-import io.lograft.broker.remote.backup.MetadataSeries;
-import io.lograft.broker.remote.backup.RestorePoints;
-import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.MetadataBackupWriter;
+import io.lograft.broker.remote.backup.RestorePointWriter;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.remote.legacy.ShardBackups;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -58,8 +58,8 @@ final class RestoreRig {
         return new BucketReader(calls(broker));
     }
 
-    private static StoreCalls calls(TieredBroker broker) {
-        return new ThreadedStoreCalls(broker.store, Runnable::run, new ThreadedStoreCalls.Counts());
+    private static AsyncObjectStore calls(TieredBroker broker) {
+        return new ThreadedAsyncObjectStore(broker.store, Runnable::run, new ThreadedAsyncObjectStore.Counts());
     }
 
     static RestoreContext context(TieredBroker broker) {
@@ -68,7 +68,7 @@ final class RestoreRig {
                 command -> broker.dropsCommand.test(command)
                         ? CompletableFuture.failedFuture(RestoreFailures.failed("the broker has died"))
                         : CompletableFuture.completedFuture(broker.submit(command)),
-                BucketReader.patient(calls(broker), RestoreContext.pauses(broker.loop(), Runnable::run)),
+                BucketReader.retrying(calls(broker), RestoreContext.pauses(broker.loop(), Runnable::run)),
                 broker.loop(),
                 Runnable::run,
                 new Random(broker.nowMs())::nextLong);
@@ -90,8 +90,8 @@ final class RestoreRig {
 
     /** Saves the metadata as they change, and one restore point with these offsets. */
     static void backUp(TieredBroker broker, List<ShardOffsets> shards) {
-        new MetadataSeries(backupContext(broker)).start();
-        Function<BackupKeys, List<SavedOffset>> ofKind = kind -> shards.stream()
+        new MetadataBackupWriter(backupContext(broker)).start();
+        Function<BackupKeys, List<BackedUpGroupOffset>> ofKind = kind -> shards.stream()
                 .filter(shard -> shard.kind() == kind)
                 .flatMap(shard -> shard.offsets().stream())
                 .toList();
@@ -108,11 +108,12 @@ final class RestoreRig {
 
     /** Of a registry without schemas. */
     static BackupPart schemas(BackupContext context, Supplier<CompletableFuture<?>> catchUp) {
-        return new SchemaSeries<SchemasBackup>(context, Optional::empty, catchUp, state -> state);
+        return new SchemaBackupWriter<SchemasBackup>(context, Optional::empty, catchUp, state -> state);
     }
 
     /** Saves the shards each second, as a cluster does that has not raised its metadata version. */
-    static Backups backUpAtVersion6(TieredBroker broker, Supplier<List<ShardOffsets>> shards, ShardBackups.Ends ends) {
+    static ClusterBackupRuntime backUpAtVersion6(
+            TieredBroker broker, Supplier<List<ShardOffsets>> shards, LegacyOffsetBackupScheduler.Ends ends) {
         Supplier<ClusterImage> older = () -> ClusterImage.empty()
                 .apply(
                         broker.image().index(),
@@ -132,11 +133,11 @@ final class RestoreRig {
                 broker.loop(),
                 Runnable::run,
                 new ClusterTaskRunner(SELF, older, broker.loop(), BrokerMetrics.NONE));
-        ShardBackups legacy =
-                new ShardBackups(context, () -> CompletableFuture.completedFuture(List.copyOf(shards.get())), ends);
-        Backups backups = new Backups(
+        LegacyOffsetBackupScheduler legacy = new LegacyOffsetBackupScheduler(
+                context, () -> CompletableFuture.completedFuture(List.copyOf(shards.get())), ends);
+        ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 context,
-                new RestorePoints.PointSources(
+                new RestorePointWriter.PointSources(
                         Assertions::fail, (leader, questions) -> Assertions.fail(), schemas(context, Assertions::fail)),
                 legacy,
                 1_000);

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.service.DeletionGuard;
-import io.lograft.metadata.codec.RecordCodec;
+import io.lograft.broker.service.TopicDeletionGuard;
+import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
@@ -70,7 +70,8 @@ final class SealedTopicTest {
         assertThat(broker.image().hostedTopics()).isEmpty();
         assertThat(broker.manifest().topic().name()).isEqualTo("orders");
         MetadataRecord marker = broker.image().remote().deletedTopics().get(ORDERS.topic());
-        assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(marker))).isEqualTo(marker);
+        assertThat(MetadataRecordCodec.fromBytes(MetadataRecordCodec.toBytes(marker)))
+                .isEqualTo(marker);
         broker.dropDisk();
         assertAllComesBackAs("orders");
     }
@@ -135,7 +136,7 @@ final class SealedTopicTest {
     void aPurgeFreesTheDisksWithoutTheStoreUnlessDeletionsAreTurnedOff() {
         deleteWhileTheStoreIsDown();
         CommandSubmitter quorum = command -> CompletableFuture.completedFuture(broker.submit(command));
-        CommandSubmitter forbidding = new DeletionGuard(quorum, broker::image, new BrokerId(1), false);
+        CommandSubmitter forbidding = new TopicDeletionGuard(quorum, broker::image, new BrokerId(1), false);
         assertThatThrownBy(() -> RestoreRig.outcome(broker, restore.purge("orders", Optional.empty(), forbidding)))
                 .hasMessageContaining("delete.topic.enable=false");
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.OffsetsBackup;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
@@ -60,8 +60,8 @@ final class StageRestoreTest {
     }
 
     private ShardOffsets shard() {
-        List<SavedOffset> offsets =
-                doneCount == 0 ? List.of() : List.of(new SavedOffset("stage", INPUT, doneCount, ""));
+        List<BackedUpGroupOffset> offsets =
+                doneCount == 0 ? List.of() : List.of(new BackedUpGroupOffset("stage", INPUT, doneCount, ""));
         return new ShardOffsets(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs), Set.of());
     }
 
@@ -72,7 +72,7 @@ final class StageRestoreTest {
         broker.pass(3_000);
     }
 
-    private OffsetPlan plan(long outputEnd) {
+    private OffsetRestorePlan plan(long outputEnd) {
         return plan(uploaded(1_000), uploaded(outputEnd));
     }
 
@@ -80,7 +80,7 @@ final class StageRestoreTest {
         return new RemoteExtent(false, 0, end, 1, 1, 1, List.of(epochs));
     }
 
-    private OffsetPlan plan(RemoteExtent input, RemoteExtent output) {
+    private OffsetRestorePlan plan(RemoteExtent input, RemoteExtent output) {
         ClusterBackup backup =
                 ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
         RestorePlan topics = new RestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS, Map.of());
@@ -88,14 +88,14 @@ final class StageRestoreTest {
         extents.put(INPUT, input);
         otherShards.forEach(shard -> extents.put(shard.offsets().getFirst().partition(), input));
         extents.put(ORDERS, output);
-        return new OffsetPlan(backup, topics.topics(), extents);
+        return new OffsetRestorePlan(backup, topics.topics(), extents);
     }
 
     private long restoredOffset(long outputEnd) {
         return offsetIn(plan(outputEnd));
     }
 
-    private static long offsetIn(OffsetPlan plan) {
+    private static long offsetIn(OffsetRestorePlan plan) {
         return plan.groups().get("stage").getFirst().offset();
     }
 
@@ -183,7 +183,8 @@ final class StageRestoreTest {
         work(2);
         broker.store.objects.put(
                 new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
-                new OffsetsBackup(List.of(new SavedOffset("stage.redrive", ORDERS, 2, "")), Optional.empty()).encode());
+                new OffsetsBackup(List.of(new BackedUpGroupOffset("stage.redrive", ORDERS, 2, "")), Optional.empty())
+                        .encode());
 
         assertThat(plan(2).groups()).containsKey("stage.redrive");
         assertThat(plan(2).atRisk()).isEmpty();
@@ -194,7 +195,8 @@ final class StageRestoreTest {
     void theCopyOfARedrivePositionIsNotAheadOfTheQueue() {
         kind = BackupKeys.QUEUES;
         work(2);
-        SavedOffset copy = new SavedOffset("stage.redrive", ORDERS, 2, RedriveEvent.GroupOffset.COPY_TEXT);
+        BackedUpGroupOffset copy =
+                new BackedUpGroupOffset("stage.redrive", ORDERS, 2, RedriveEvent.GroupOffset.COPY_TEXT);
         broker.store.objects.put(
                 new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
                 new OffsetsBackup(List.of(copy), Optional.empty()).encode());
@@ -217,23 +219,24 @@ final class StageRestoreTest {
         work(2);
 
         assertThat(plan(2).queues().get("stage"))
-                .containsExactly(new SavedOffset("stage", INPUT, 2, ""), new SavedOffset("stage", ADDED, 0, ""));
+                .containsExactly(
+                        new BackedUpGroupOffset("stage", INPUT, 2, ""), new BackedUpGroupOffset("stage", ADDED, 0, ""));
     }
 
     @Test
     void eachPartitionOfAQueueGoesBackByItsOwnBackupAndRedrivesBeginAgain() {
         kind = BackupKeys.QUEUES;
         work(2);
-        SavedOffset added = new SavedOffset("stage", ADDED, 1, "");
-        SavedOffset redriven = new SavedOffset("stage", ORDERS, 1, "redriven:0");
+        BackedUpGroupOffset added = new BackedUpGroupOffset("stage", ADDED, 1, "");
+        BackedUpGroupOffset redriven = new BackedUpGroupOffset("stage", ORDERS, 1, "redriven:0");
         otherShards.add(new ShardOffsets(kind, 1, 0, List.of(added), Map.of("stage", outputs), Set.of()));
         otherShards.add(new ShardOffsets(kind, 2, 0, List.of(redriven), Map.of("stage", outputs), Set.of()));
         broker.pass(3_000);
         work(2);
 
-        OffsetPlan plan = plan(2);
+        OffsetRestorePlan plan = plan(2);
 
-        assertThat(plan.queues().get("stage")).containsExactly(new SavedOffset("stage", INPUT, 2, ""), added);
+        assertThat(plan.queues().get("stage")).containsExactly(new BackedUpGroupOffset("stage", INPUT, 2, ""), added);
         assertThat(plan.notes()).anyMatch(note -> note.contains("begins at its first dead letter"));
     }
 
@@ -281,8 +284,8 @@ final class StageRestoreTest {
     }
 
     private void addShardWithOtherPartition(Map<String, Set<TopicId>> itsOutputs) {
-        otherShards.add(
-                new ShardOffsets(kind, 1, 0, List.of(new SavedOffset("stage", ADDED, 1, "")), itsOutputs, Set.of()));
+        otherShards.add(new ShardOffsets(
+                kind, 1, 0, List.of(new BackedUpGroupOffset("stage", ADDED, 1, "")), itsOutputs, Set.of()));
         broker.pass(3_000);
     }
 

@@ -6,11 +6,11 @@ import static io.lograft.broker.remote.restore.RestoreRig.upload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.ThreadedStoreCalls;
-import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
@@ -59,7 +59,7 @@ final class TopicRestoreTest {
         assertThatThrownBy(() -> restore(id))
                 .hasMessageContaining(why)
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
+                        RequestFailedException.class,
                         refused -> assertThat(refused.code()).isEqualTo(code));
     }
 
@@ -157,11 +157,12 @@ final class TopicRestoreTest {
     @Test
     void aStoreThatHangsDoesNotHoldUpTheReport() {
         RestoreContext real = restore.context();
-        StoreCalls hanging = new ThreadedStoreCalls(broker.store, broker.stalled::add, new ThreadedStoreCalls.Counts());
+        AsyncObjectStore hanging =
+                new ThreadedAsyncObjectStore(broker.store, broker.stalled::add, new ThreadedAsyncObjectStore.Counts());
         RestoreContext context = new RestoreContext(
                 real.image(),
                 real.quorum(),
-                BucketReader.patient(hanging, RestoreContext.pauses(real.loop(), real.work())),
+                BucketReader.retrying(hanging, RestoreContext.pauses(real.loop(), real.work())),
                 real.loop(),
                 real.work(),
                 real.random());

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.S3Access;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -55,7 +55,8 @@ final class S3StoreTest {
     }
 
     private ObjectStore open(Optional<String> endpoint, SdkHttpClient http, Duration callMax) {
-        S3Access access = new S3Access(endpoint, Optional.of("eu-west-1"), Optional.of("environment"));
+        S3ConnectionSettings access =
+                new S3ConnectionSettings(endpoint, Optional.of("eu-west-1"), Optional.of("environment"));
         opened.add(new S3Store(BucketAddress.at("s3://history//logs/", access), KEYS, http, callMax));
         return opened.getLast();
     }
@@ -66,7 +67,7 @@ final class S3StoreTest {
     }
 
     @Test
-    void anUploadIsOnePlainRequestWithTheChecksumThatAllStoresKnow() throws StoreException {
+    void anUploadIsOnePlainRequestWithTheChecksumThatAllStoresKnow() throws ObjectStoreException {
         stub.answers(200, "", "ETag", "\"5d41402abc4b2a76b9719d911017c592\"");
 
         store().put("t/a", HELLO);
@@ -87,7 +88,7 @@ final class S3StoreTest {
     }
 
     @Test
-    void aDownloadAsksForItsRangeAndForNoChecksum() throws StoreException {
+    void aDownloadAsksForItsRangeAndForNoChecksum() throws ObjectStoreException {
         stub.answers(206, "234", "Content-Range", "bytes 2-4/7");
 
         assertThat(store().get("t/a", 2, 3)).asString().isEqualTo("234");
@@ -107,11 +108,11 @@ final class S3StoreTest {
         });
 
         assertThatThrownBy(() -> store().get("t/a", 2, 3)).hasMessageContaining("ignored the range");
-        assertThatThrownBy(() -> store().get("t/a")).isInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> store().get("t/a")).isInstanceOf(ObjectStoreException.class);
     }
 
     @Test
-    void aListingContinuesBeyondPagesWithoutObjects() throws StoreException {
+    void aListingContinuesBeyondPagesWithoutObjects() throws ObjectStoreException {
         stub.answers(200, page(true, "<NextContinuationToken>one</NextContinuationToken>"));
         stub.answers(200, page(true, "<NextContinuationToken>two</NextContinuationToken>" + entry("logs/t/folder/")));
         stub.answers(200, page(false, entry("logs/t/z")));
@@ -134,7 +135,7 @@ final class S3StoreTest {
 
             assertThatThrownBy(() -> store.list("t/", ""))
                     .as(wrong)
-                    .isInstanceOf(StoreException.class)
+                    .isInstanceOf(ObjectStoreException.class)
                     .hasMessageContaining("check remote.storage.endpoint");
         }
     }
@@ -165,7 +166,7 @@ final class S3StoreTest {
     }
 
     @Test
-    void objectsAreDeletedOneByOneIfTheStoreHasNoBatches() throws StoreException {
+    void objectsAreDeletedOneByOneIfTheStoreHasNoBatches() throws ObjectStoreException {
         stub.refuses(400, "NotImplemented", "no batches");
         stub.refuses(404, "NoSuchKey", "gone");
         stub.answers(204, "");
@@ -189,10 +190,10 @@ final class S3StoreTest {
             503 | SlowDown                     | UNAVAILABLE | HTTP status 503, SlowDown
             """)
     void aRefusalIsOneLineWithoutSecretsAndIsNotRetried(
-            int status, String code, StoreException.Kind kind, String reason) {
+            int status, String code, ObjectStoreException.Kind kind, String reason) {
         stub.refuses(status, code, "you sent\nhunter22 and hunter23");
 
-        StoreException failure = catchThrowableOfType(StoreException.class, () -> store().get("t/a"));
+        ObjectStoreException failure = catchThrowableOfType(ObjectStoreException.class, () -> store().get("t/a"));
 
         assertThat(failure.kind()).isEqualTo(kind);
         assertThat(failure).hasNoCause().message().contains(reason).doesNotContain("\n", "hunter2");
@@ -285,7 +286,7 @@ final class S3StoreTest {
     @CsvSource({"false, https://store.test/history/a", "true, https://history.store.test/a"})
     void theBucketIsInThePathOrInTheHostName(boolean isVirtualHosted, String expected) {
         Unconnected http = new Unconnected();
-        S3Access access = new S3Access(
+        S3ConnectionSettings access = new S3ConnectionSettings(
                 Optional.of("https://store.test"),
                 Optional.empty(),
                 Optional.of("environment"),
@@ -321,7 +322,7 @@ final class S3StoreTest {
     }
 
     @Test
-    void requestsGoThroughTheConfiguredProxy() throws StoreException {
+    void requestsGoThroughTheConfiguredProxy() throws ObjectStoreException {
         proxy.answers(200, "", "ETag", "\"5d41402abc4b2a76b9719d911017c592\"");
 
         open(Optional.of(stub.address()), AwsClients.http(Optional.of(proxy.address())), AwsClients.CALL_MAX)

@@ -23,7 +23,7 @@ public final class MemoryStore implements ObjectStore {
     public Predicate<String> losesAnswer = call -> false;
 
     @Override
-    public synchronized void put(String key, List<ByteBuffer> parts) throws StoreException {
+    public synchronized void put(String key, List<ByteBuffer> parts) throws ObjectStoreException {
         begin("put " + key);
         ByteBuffer whole = ByteBuffer.allocate(
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
@@ -33,16 +33,16 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public byte[] get(String key) throws StoreException {
+    public byte[] get(String key) throws ObjectStoreException {
         return get(key, 0, Integer.MAX_VALUE);
     }
 
     @Override
-    public synchronized byte[] get(String key, long position, int sizeBytes) throws StoreException {
+    public synchronized byte[] get(String key, long position, int sizeBytes) throws ObjectStoreException {
         begin("get " + key);
         byte[] whole = objects.get(key);
         if (whole == null) {
-            throw StoreException.missing(key);
+            throw ObjectStoreException.missing(key);
         }
         byte[] part = Arrays.copyOfRange(
                 whole, Math.clamp(position, 0, whole.length), Math.clamp(position + sizeBytes, 0, whole.length));
@@ -51,7 +51,7 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public synchronized List<Listed> list(String prefix, String afterKey) throws StoreException {
+    public synchronized List<Listed> list(String prefix, String afterKey) throws ObjectStoreException {
         begin("list " + prefix);
         return objects.tailMap(afterKey, false).entrySet().stream()
                 .filter(object -> object.getKey().startsWith(prefix))
@@ -61,20 +61,20 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public synchronized void delete(List<String> keys) throws StoreException {
+    public synchronized void delete(List<String> keys) throws ObjectStoreException {
         begin("delete " + keys);
         keys.forEach(objects::remove);
         failIf(losesAnswer, "delete " + keys);
     }
 
-    private void begin(String call) throws StoreException {
+    private void begin(String call) throws ObjectStoreException {
         calls.add(call);
         failIf(refuses, call);
     }
 
-    private static void failIf(Predicate<String> fails, String call) throws StoreException {
+    private static void failIf(Predicate<String> fails, String call) throws ObjectStoreException {
         if (fails.test(call)) {
-            throw new StoreException(StoreException.Kind.UNAVAILABLE, "no answer to " + call);
+            throw new ObjectStoreException(ObjectStoreException.Kind.UNAVAILABLE, "no answer to " + call);
         }
     }
 }

@@ -16,12 +16,12 @@ public abstract class ObjectStoreContract {
     /** The same store throughout one test, which is empty at first. */
     protected abstract ObjectStore store();
 
-    private void put(String key, String... parts) throws StoreException {
+    private void put(String key, String... parts) throws ObjectStoreException {
         store().put(key, Stream.of(parts).map(StandardCharsets.UTF_8::encode).toList());
     }
 
     @Test
-    public void readsAnObjectWholeOrInRanges() throws StoreException {
+    public void readsAnObjectWholeOrInRanges() throws ObjectStoreException {
         put("a/b", "012", "", "3456");
 
         assertThat(store().get("a/b")).asString().isEqualTo("0123456");
@@ -34,12 +34,12 @@ public abstract class ObjectStoreContract {
     public void namesAMissingObject() {
         assertThatThrownBy(() -> store().get("a/none"))
                 .hasMessageContaining("a/none")
-                .extracting(failure -> ((StoreException) failure).kind())
-                .isEqualTo(StoreException.Kind.MISSING);
+                .extracting(failure -> ((ObjectStoreException) failure).kind())
+                .isEqualTo(ObjectStoreException.Kind.MISSING);
     }
 
     @Test
-    public void listsInOrderBelowAPrefixAndAfterAKey() throws StoreException {
+    public void listsInOrderBelowAPrefixAndAfterAKey() throws ObjectStoreException {
         for (String key : List.of("t/10/a", "t/1/b", "t/1/a", "u/1/a")) {
             put(key, "xy");
         }
@@ -51,7 +51,7 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
-    public void writesALargeObjectFromBuffersThatStayAsTheyAre() throws StoreException {
+    public void writesALargeObjectFromBuffersThatStayAsTheyAre() throws ObjectStoreException {
         byte[] bytes = new byte[3 << 20];
         new Random(1).nextBytes(bytes);
         List<ByteBuffer> parts = List.of(
@@ -66,7 +66,7 @@ public abstract class ObjectStoreContract {
     }
 
     @Test
-    public void deletesWhatExistsAndIgnoresTheRest() throws StoreException {
+    public void deletesWhatExistsAndIgnoresTheRest() throws ObjectStoreException {
         put("t/1/a", "x");
         put("t/2/a", "x");
 

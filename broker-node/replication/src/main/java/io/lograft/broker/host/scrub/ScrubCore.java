@@ -13,39 +13,39 @@ import java.util.stream.Stream;
 /**
  * Schedules the scrub of one log directory, which verifies stored batches in the background and repairs damage.
  *
- * <p>A pass verifies the replicas in the order of their ids, each with a {@link ScrubWalk}. A walk that finds damage,
- * or cannot read its replica, leaves the pass and continues as a repair. Damage that a reader reports starts a repair
- * too. The pass and the repairs alternate, so that neither blocks the other.
+ * <p>A pass verifies the replicas in the order of their ids, each with a {@link ReplicaScrubCursor}. A walk that finds
+ * damage, or cannot read its replica, leaves the pass and continues as a repair. Damage that a reader reports starts a
+ * repair too. The pass and the repairs alternate, so that neither blocks the other.
  *
  * <p>Pure. The shell executes one step at a time, and reports its result before it calls {@link #next} again.
  */
 public final class ScrubCore {
-    private final ScrubFacts facts;
+    private final ScrubReplicaView facts;
     private final long intervalMs;
     private final long firstPassAtMs;
     /** The running repairs in round-robin order. The first one is next. */
-    private final SequencedMap<PartitionId, ScrubWalk> repairs = new LinkedHashMap<>();
+    private final SequencedMap<PartitionId, ReplicaScrubCursor> repairs = new LinkedHashMap<>();
 
     private long beganMs;
     private long endedMs;
     private boolean isRepairNext;
     /** The walk of the running pass, or null between passes. */
-    private ScrubWalk pass;
+    private ReplicaScrubCursor pass;
     /** The walk that returned the last step. */
-    private ScrubWalk current;
+    private ReplicaScrubCursor current;
 
     /** The last step, or null once it has a result. Invariant: a step has at most one result, of its own kind. */
     private ScrubStep pendingStep;
 
     /** Continues from the stored progress. Only repairs run before {@code firstPassAtMs}. */
-    public ScrubCore(ScrubFacts facts, long intervalMs, long firstPassAtMs, ScrubProgress stored) {
+    public ScrubCore(ScrubReplicaView facts, long intervalMs, long firstPassAtMs, ScrubProgress stored) {
         this.firstPassAtMs = firstPassAtMs;
         this.facts = facts;
         this.intervalMs = intervalMs;
         beganMs = stored.beganMs();
         endedMs = stored.endedMs();
-        pass = stored.pass().map(ScrubWalk::new).orElse(null);
-        stored.repairs().forEach(point -> repairs.put(point.id(), new ScrubWalk(point)));
+        pass = stored.pass().map(ReplicaScrubCursor::new).orElse(null);
+        stored.repairs().forEach(point -> repairs.put(point.id(), new ReplicaScrubCursor(point)));
     }
 
     /** Returns the next step, or empty if there is nothing to do now. */
@@ -72,7 +72,7 @@ public final class ScrubCore {
 
     /** Reports damage that a reader has found. That offset is verified first, and then the rest of its replica. */
     public void suspect(PartitionId id, long offset) {
-        repairs.computeIfAbsent(id, absent -> new ScrubWalk(ScrubProgress.Point.start(id)))
+        repairs.computeIfAbsent(id, absent -> new ReplicaScrubCursor(ScrubProgress.Point.start(id)))
                 .verifyFirst(Math.max(offset, facts.startOffset(id)));
     }
 
@@ -94,7 +94,7 @@ public final class ScrubCore {
         pass = remaining
                 .filter(id -> !repairs.containsKey(id))
                 .min(Comparator.naturalOrder())
-                .map(id -> new ScrubWalk(ScrubProgress.Point.start(id)))
+                .map(id -> new ReplicaScrubCursor(ScrubProgress.Point.start(id)))
                 .orElse(null);
         if (pass == null) {
             endedMs = wallMs;
@@ -102,8 +102,8 @@ public final class ScrubCore {
     }
 
     private Optional<ScrubStep> nextRepair(long nowMs) {
-        for (ScrubWalk walk : List.copyOf(repairs.values())) {
-            Optional<ScrubFacts.Others> others = facts.others(walk.id());
+        for (ReplicaScrubCursor walk : List.copyOf(repairs.values())) {
+            Optional<ScrubReplicaView.Peers> others = facts.others(walk.id());
             if (walk.isDone() || others.isEmpty()) {
                 repairs.remove(walk.id());
                 continue;
@@ -141,15 +141,15 @@ public final class ScrubCore {
     }
 
     /** Reports that the peer's replica is intact below {@code nextOffset}. */
-    public void surveyed(BrokerId peer, long nextOffset, long logEndOffset) {
+    public void peerVerified(BrokerId peer, long nextOffset, long logEndOffset) {
         completeStep(isVerifyingAt(peer));
-        current.surveyed(peer, nextOffset, logEndOffset);
+        current.peerVerified(peer, nextOffset, logEndOffset);
     }
 
     /** Reports that the peer's replica is damaged, or that the peer has not responded. */
-    public void surveyFailed(BrokerId peer) {
+    public void peerVerificationFailed(BrokerId peer) {
         completeStep(isVerifyingAt(peer));
-        current.surveyFailed(peer);
+        current.peerVerificationFailed(peer);
     }
 
     private boolean isVerifyingLocally() {
@@ -157,7 +157,8 @@ public final class ScrubCore {
     }
 
     private boolean isVerifyingAt(BrokerId peer) {
-        return pendingStep instanceof ScrubStep.Survey survey && survey.peer().equals(peer);
+        return pendingStep instanceof ScrubStep.VerifyPeer verifyPeer
+                && verifyPeer.peer().equals(peer);
     }
 
     private void completeStep(boolean isExpected) {
@@ -169,7 +170,7 @@ public final class ScrubCore {
         return new ScrubProgress(
                 beganMs,
                 endedMs,
-                Optional.ofNullable(pass).map(ScrubWalk::point),
-                repairs.values().stream().map(ScrubWalk::point).toList());
+                Optional.ofNullable(pass).map(ReplicaScrubCursor::point),
+                repairs.values().stream().map(ReplicaScrubCursor::point).toList());
     }
 }

@@ -17,7 +17,7 @@ public sealed interface ScrubStep {
     record Patch(PartitionId id, long offset, BrokerId peer) implements ScrubStep {}
 
     /** Have a peer verify some batches of its replica. */
-    record Survey(PartitionId id, long offset, BrokerId peer) implements ScrubStep {}
+    record VerifyPeer(PartitionId id, long offset, BrokerId peer) implements ScrubStep {}
 
     /** Report the replica as lost, if it is still damaged at this offset. */
     record Refill(PartitionId id, long offset) implements ScrubStep {}

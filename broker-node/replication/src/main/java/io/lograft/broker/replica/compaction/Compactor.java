@@ -1,12 +1,12 @@
 package io.lograft.broker.replica.compaction;
 
+import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.ClockAgreement;
-import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.CompactionThrottle;
 import io.lograft.broker.log.compact.KeyHasher;
-import io.lograft.broker.log.compact.Throttle;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
@@ -49,11 +49,11 @@ import org.slf4j.LoggerFactory;
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final long MAP_BYTES_MIN = 1_024;
-    private static final long LOOP_LOOK_MS = 200;
+    private static final long POLL_MS = 200;
     private static final long ROOM_WAIT_MS = 5_000;
     private static final long SET_ASIDE_MS_MAX = 3_600_000;
     /** Shorter, so that compaction resumes soon after an operator has made room. */
-    private static final long FULL_DISK_PAUSE_MS_MAX = 300_000;
+    private static final long FULL_DISK_BACKOFF_MS_MAX = 300_000;
 
     /**
      * The compactor's limits.
@@ -78,10 +78,10 @@ public final class Compactor implements AutoCloseable {
     private final Settings settings;
     private final Clock clock;
     private final BooleanSupplier isClockSound;
-    private final Figures figures;
-    private final Workers thread;
+    private final Stats stats;
+    private final BlockingTaskPool thread;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final Throttle throttle;
+    private final CompactionThrottle throttle;
     private final SecureRandom random = new SecureRandom();
     private final Map<PartitionId, SetAside> setAside = new HashMap<>();
 
@@ -89,33 +89,33 @@ public final class Compactor implements AutoCloseable {
     public static List<Compactor> forEach(
             List<Collection<PartitionRuntime>> directories,
             Settings settings,
-            ClockAgreement clocks,
-            Figures figures,
+            ClusterAgreedClock clocks,
+            Stats stats,
             Consumer<Throwable> fatal) {
         Settings share = new Settings(
                 Math.max(MAP_BYTES_MIN, settings.mapBytesMax() / directories.size()),
                 settings.bufferBytes(),
                 settings.bytesPerSecondMax(),
                 settings.backoffMs());
-        Throttle throttle = new Throttle(settings.bytesPerSecondMax());
+        CompactionThrottle throttle = new CompactionThrottle(settings.bytesPerSecondMax());
         return directories.stream()
-                .map(replicas -> new Compactor(replicas, share, throttle, clocks, figures, fatal))
+                .map(replicas -> new Compactor(replicas, share, throttle, clocks, stats, fatal))
                 .toList();
     }
 
     private Compactor(
             Collection<PartitionRuntime> replicas,
             Settings settings,
-            Throttle throttle,
-            ClockAgreement clock,
-            Figures figures,
+            CompactionThrottle throttle,
+            ClusterAgreedClock clock,
+            Stats stats,
             Consumer<Throwable> fatal) {
         this.replicas = replicas;
         this.settings = settings;
         this.clock = clock;
-        this.isClockSound = clock::isSound;
-        this.figures = figures;
-        this.thread = new Workers("compact", 1, fatal);
+        this.isClockSound = clock::isTrusted;
+        this.stats = stats;
+        this.thread = new BlockingTaskPool("compact", 1, fatal);
         this.throttle = throttle;
     }
 
@@ -163,7 +163,7 @@ public final class Compactor implements AutoCloseable {
                 most = candidate;
             }
         }
-        figures.looks.put(this, new Figures.Look(ratioMax, lagMax, setAside.size()));
+        stats.byCompactor.put(this, new Stats.DirectoryStats(ratioMax, lagMax, setAside.size()));
         if (most == null) {
             return false;
         }
@@ -172,17 +172,17 @@ public final class Compactor implements AutoCloseable {
     }
 
     private List<Candidate> candidates() throws InterruptedException {
-        Map<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> asked = new LinkedHashMap<>();
+        Map<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> plans = new LinkedHashMap<>();
         long agesAtMs = agesAtMs(clock.wallMs(), isClockSound.getAsBoolean());
         for (PartitionRuntime partition : replicas) {
-            asked.put(
+            plans.put(
                     partition,
                     partition.storage().withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)));
         }
         List<Candidate> candidates = new ArrayList<>();
-        for (Map.Entry<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> entry : asked.entrySet()) {
+        for (Map.Entry<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> entry : plans.entrySet()) {
             try {
-                answered(entry.getValue())
+                await(entry.getValue())
                         .flatMap(plan -> plan)
                         .ifPresent(plan -> candidates.add(new Candidate(entry.getKey(), plan)));
             } catch (IOException failed) {
@@ -191,7 +191,7 @@ public final class Compactor implements AutoCloseable {
             }
         }
         setAside.keySet()
-                .retainAll(asked.keySet().stream().map(PartitionRuntime::id).collect(Collectors.toSet()));
+                .retainAll(plans.keySet().stream().map(PartitionRuntime::id).collect(Collectors.toSet()));
         return candidates;
     }
 
@@ -201,10 +201,10 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** Waits for a result from a partition loop. Returns empty if the replica or this compactor has stopped. */
-    private <T> Optional<T> answered(CompletableFuture<T> answer) throws IOException, InterruptedException {
+    private <T> Optional<T> await(CompletableFuture<T> future) throws IOException, InterruptedException {
         while (!isStopped(0)) {
             try {
-                return Optional.ofNullable(answer.get(LOOP_LOOK_MS, TimeUnit.MILLISECONDS));
+                return Optional.ofNullable(future.get(POLL_MS, TimeUnit.MILLISECONDS));
             } catch (TimeoutException notYet) {
                 LOG.trace("a partition's loop is slow to respond");
             } catch (ExecutionException failed) {
@@ -252,13 +252,13 @@ public final class Compactor implements AutoCloseable {
         long wallMs = clock.wallMs();
         boolean isSound = isClockSound.getAsBoolean();
         KeyHasher hasher = new KeyHasher(random.nextLong(), random.nextLong());
-        Compaction.Means means =
-                new Compaction.Means(settings.mapBytesMax(), settings.bufferBytes(), host(partition), hasher);
-        Optional<Compaction> begun = answered(partition
+        Compaction.Context context =
+                new Compaction.Context(settings.mapBytesMax(), settings.bufferBytes(), host(partition), hasher);
+        Optional<Compaction> begun = await(partition
                 .storage()
                 .withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs(wallMs, isSound))
                         .filter(plan -> plan.end() > plan.dirtyFrom() || plan.isDue())
-                        .map(plan -> log.beginCompaction(plan, wallMs, means))
+                        .map(plan -> log.beginCompaction(plan, wallMs, context))
                         .orElse(null)));
         if (begun.isEmpty()) {
             return -1;
@@ -270,13 +270,13 @@ public final class Compactor implements AutoCloseable {
         if (!result.isDone()) {
             return -1;
         }
-        boolean isNoted = answered(partition.storage().withLogOnDisk((log, highWatermark) -> {
+        boolean isNoted = await(partition.storage().withLogOnDisk((log, highWatermark) -> {
                     log.compacted(result);
                     return true;
                 }))
                 .orElse(false);
         long tookMs = clock.nowMs() - startMs;
-        figures.done(result, tookMs);
+        stats.done(result, tookMs);
         LOG.info(
                 "{}: compacted up to offset {} in {} ms: {} records of {} left, {} bytes read, {} written",
                 partition.name(),
@@ -298,7 +298,7 @@ public final class Compactor implements AutoCloseable {
     private Compaction.Host host(PartitionRuntime partition) {
         return new Compaction.Host() {
             @Override
-            public boolean moved(long bytes) {
+            public boolean throttle(long bytes) {
                 long pauseNs;
                 synchronized (throttle) {
                     pauseNs = throttle.moved(bytes, System.nanoTime());
@@ -324,7 +324,7 @@ public final class Compactor implements AutoCloseable {
             @Override
             public boolean replace(Compaction.Replacement replacement) throws IOException {
                 try {
-                    return answered(partition
+                    return await(partition
                                     .storage()
                                     .withLogOnDisk((log, highWatermark) ->
                                             !partition.storage().areFilesHeld()
@@ -342,7 +342,7 @@ public final class Compactor implements AutoCloseable {
     private void awaitRoom(PartitionRuntime partition, int bytes) throws DiskFullException, InterruptedException {
         long untilMs = clock.nowMs() + ROOM_WAIT_MS;
         while (!partition.storage().diskBudget().takeForCompaction(bytes)) {
-            if (clock.nowMs() >= untilMs || isStopped(TimeUnit.MILLISECONDS.toNanos(LOOP_LOOK_MS))) {
+            if (clock.nowMs() >= untilMs || isStopped(TimeUnit.MILLISECONDS.toNanos(POLL_MS))) {
                 throw new DiskFullException("the disk is full, and the records that stay do not fit its reserve", null);
             }
         }
@@ -350,11 +350,11 @@ public final class Compactor implements AutoCloseable {
 
     private void failed(PartitionRuntime partition, IOException failure) {
         SetAside former = setAside.get(partition.id());
-        long pauseMaxMs = failure instanceof DiskFullException ? FULL_DISK_PAUSE_MS_MAX : SET_ASIDE_MS_MAX;
+        long pauseMaxMs = failure instanceof DiskFullException ? FULL_DISK_BACKOFF_MS_MAX : SET_ASIDE_MS_MAX;
         long pauseMs = new Backoff(Math.max(1, settings.backoffMs()), pauseMaxMs)
                 .afterMs(former == null ? 0 : former.pauseMs());
         setAside.put(partition.id(), new SetAside(clock.nowMs() + pauseMs, pauseMs));
-        figures.failed();
+        stats.failed();
         if (failure instanceof DiskFullException) {
             LOG.warn(
                     "{}: no disk space to compact it; retrying in {} ms: {}",
@@ -368,7 +368,7 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** Counts this broker's compactions, for metrics. Written by the compactors' threads, read by any. */
-    public static final class Figures {
+    public static final class Stats {
         private static final double MS_PER_SECOND = 1000;
 
         private final AtomicLong runs = new AtomicLong();
@@ -378,20 +378,22 @@ public final class Compactor implements AutoCloseable {
         private final AtomicLong recordsRead = new AtomicLong();
         private final AtomicLong recordsKept = new AtomicLong();
         private final AtomicLong lastRunMs = new AtomicLong();
-        private final Map<Compactor, Look> looks = new ConcurrentHashMap<>();
+        private final Map<Compactor, DirectoryStats> byCompactor = new ConcurrentHashMap<>();
 
         /** The results of a compactor's last scan of its directory. */
-        private record Look(double dirtyRatioMax, long lagMsMax, int setAside) {}
+        private record DirectoryStats(double dirtyRatioMax, long lagMsMax, int setAside) {}
 
         /** Registers the compaction metrics. */
-        public Figures(BrokerMetrics metrics) {
+        public Stats(BrokerMetrics metrics) {
             metrics.register(
                     Metric.COMPACTION_DIRTY_RATIO,
-                    () -> each(Look::dirtyRatioMax).max().orElse(0));
+                    () -> each(DirectoryStats::dirtyRatioMax).max().orElse(0));
             metrics.register(
-                    Metric.COMPACTION_LAG, () -> each(Look::lagMsMax).max().orElse(0) / MS_PER_SECOND);
+                    Metric.COMPACTION_LAG,
+                    () -> each(DirectoryStats::lagMsMax).max().orElse(0) / MS_PER_SECOND);
             metrics.register(
-                    Metric.COMPACTION_SET_ASIDE, () -> each(Look::setAside).sum());
+                    Metric.COMPACTION_SET_ASIDE,
+                    () -> each(DirectoryStats::setAside).sum());
             metrics.register(Metric.COMPACTION_LAST_RUN, () -> lastRunMs.get() / MS_PER_SECOND);
             metrics.register(Metric.COMPACTION_RUNS, runs::get);
             metrics.register(Metric.COMPACTION_FAILURES, failures::get);
@@ -401,8 +403,8 @@ public final class Compactor implements AutoCloseable {
             metrics.register(Metric.COMPACTION_RECORDS_KEPT, recordsKept::get);
         }
 
-        private DoubleStream each(ToDoubleFunction<Look> figure) {
-            return looks.values().stream().mapToDouble(figure);
+        private DoubleStream each(ToDoubleFunction<DirectoryStats> figure) {
+            return byCompactor.values().stream().mapToDouble(figure);
         }
 
         void done(Compaction.Result result, long tookMs) {

@@ -25,9 +25,9 @@ public final class DiskBudget {
 
     private volatile long quarterBytes;
     private volatile long withheldBytes;
-    private volatile boolean isShort;
+    private volatile boolean isFull;
     /** Whether the disk was full at the last measurement. Owned by: storage thread. */
-    private boolean isToldShort;
+    private boolean isReportedFull;
 
     static long reserveBytes(long totalBytes) {
         return Math.min(RESERVE_BYTES_MAX, totalBytes / RESERVE_PART);
@@ -42,7 +42,7 @@ public final class DiskBudget {
                         directory,
                         directory.usableBytes(),
                         directory.totalBytes(),
-                        isShort
+                        isFull
                                 ? "writes are refused until there is space, reads continue"
                                 : "records are accepted again");
             }
@@ -54,19 +54,19 @@ public final class DiskBudget {
     /** Records a measurement. Returns true if the disk has changed between full and not full. */
     boolean measured(long usableBytes, long totalBytes) {
         long reserve = reserveBytes(totalBytes) + withheldBytes;
-        long wanted = isShort ? reserve + reserve / RESUME_PART : reserve;
-        isShort = usableBytes <= wanted;
-        leftBytes.set(isShort ? 0 : usableBytes - reserve);
+        long wanted = isFull ? reserve + reserve / RESUME_PART : reserve;
+        isFull = usableBytes <= wanted;
+        leftBytes.set(isFull ? 0 : usableBytes - reserve);
         spareBytes.set(usableBytes - reserveBytes(totalBytes) / 2);
         quarterBytes = reserveBytes(totalBytes) / 4;
-        boolean isNews = isShort != isToldShort;
-        isToldShort = isShort;
-        return isNews;
+        boolean hasChanged = isFull != isReportedFull;
+        isReportedFull = isFull;
+        return hasChanged;
     }
 
     /** True where records are refused, until a measurement finds room. */
-    public boolean isShort() {
-        return isShort;
+    public boolean isFull() {
+        return isFull;
     }
 
     /**
@@ -74,10 +74,10 @@ public final class DiskBudget {
      * appends too, so that its state does not depend on the next batch's size.
      */
     boolean take(int bytes) {
-        if (!isShort && leftBytes.addAndGet(-bytes) >= 0) {
+        if (!isFull && leftBytes.addAndGet(-bytes) >= 0) {
             return true;
         }
-        isShort = true;
+        isFull = true;
         return false;
     }
 
@@ -96,7 +96,7 @@ public final class DiskBudget {
      * quarter of the reserve there.
      */
     public boolean takeForCompaction(int bytes) {
-        return !isShort || takeFromQuarterOfReserve(bytes);
+        return !isFull || takeFromQuarterOfReserve(bytes);
     }
 
     /** Takes bytes from the reserve if at least {@code keptBytes} would remain. A refused attempt takes nothing. */
@@ -111,7 +111,7 @@ public final class DiskBudget {
     }
 
     /** Marks the disk as full after a write has run out of space, regardless of the last measurement. */
-    void ranOut() {
-        isShort = true;
+    void markFull() {
+        isFull = true;
     }
 }

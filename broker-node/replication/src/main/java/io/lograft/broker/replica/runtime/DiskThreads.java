@@ -19,9 +19,9 @@ public record DiskThreads(
         Executor journal,
         Executor changes,
         Executor searches,
-        ReadQueue inSyncReads,
-        ReadQueue catchUpReads,
-        GuardedReads consumerReads) {
+        ReplicationReadQueue inSyncReads,
+        ReplicationReadQueue catchUpReads,
+        DiskReadTimeoutGuard consumerReads) {
     /** The file system commits its journal once for all fsyncs that wait, so many at a time cost hardly more than one. */
     private static final int FLUSH_THREADS = 64;
 
@@ -30,15 +30,15 @@ public record DiskThreads(
 
     /** Creates the pools for one directory. If it is the broker's only one, consumers' reads need no timeout guard. */
     public static DiskThreads start(ThreadSource threads, int directoryCount) {
-        Executor reads = threads.workers("replica-read", 2 * ReadQueue.THREADS);
+        Executor reads = threads.workers("replica-read", 2 * ReplicationReadQueue.THREADS);
         return new DiskThreads(
                 threads.workers("flush", FLUSH_THREADS),
                 threads.workers("flush journal", 1),
                 threads.workers("log-change", CHANGE_THREADS),
                 threads.workers("log-search", 1),
-                new ReadQueue(reads),
-                new ReadQueue(reads),
-                new GuardedReads(
+                new ReplicationReadQueue(reads),
+                new ReplicationReadQueue(reads),
+                new DiskReadTimeoutGuard(
                         directoryCount == 1 ? Runnable::run : threads.helpers("consumer-read", CONSUMER_THREADS)));
     }
 
@@ -49,8 +49,8 @@ public record DiskThreads(
                 threads,
                 threads,
                 threads,
-                new ReadQueue(threads),
-                new ReadQueue(threads),
-                new GuardedReads(Runnable::run));
+                new ReplicationReadQueue(threads),
+                new ReplicationReadQueue(threads),
+                new DiskReadTimeoutGuard(Runnable::run));
     }
 }

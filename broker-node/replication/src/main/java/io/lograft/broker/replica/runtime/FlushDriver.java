@@ -27,8 +27,8 @@ final class FlushDriver {
 
     private final ReplicaContext partition;
     private final PartitionLog log;
-    private final Ports ports;
-    private final BackgroundWork rounds = new BackgroundWork();
+    private final ReplicaDependencies dependencies;
+    private final BackgroundLogTaskGuard rounds = new BackgroundLogTaskGuard();
     private boolean isWanted;
     /** Null until a round fails; a later fsync would prove nothing. */
     private IOException failure;
@@ -41,13 +41,13 @@ final class FlushDriver {
     FlushDriver(ReplicaContext partition) {
         this.partition = partition;
         this.log = partition.log();
-        this.ports = partition.ports();
+        this.dependencies = partition.dependencies();
         // The partitions of a topic take turns.
         this.ticks = partition.id().partition() % LAZY_TICKS;
     }
 
     EventLoop loop() {
-        return partition.turns().loop();
+        return partition.loopContext().loop();
     }
 
     /** See {@link ReplicaLoop#runWithLog}. */
@@ -56,7 +56,7 @@ final class FlushDriver {
     }
 
     /** Sets the flush mode that the replica uses. The log records it a little later. */
-    void follow(FlushMode mode) {
+    void useMode(FlushMode mode) {
         wantedMode = mode;
     }
 
@@ -71,7 +71,7 @@ final class FlushDriver {
     }
 
     /** Records that written data needs to be flushed. */
-    void want() {
+    void requestFlush() {
         isWanted = true;
     }
 
@@ -89,11 +89,11 @@ final class FlushDriver {
         isLazyRoundDue = false;
         rounds.begin();
         FlushRound round = log.beginFlush(
-                bypassesJournal ? Optional.empty() : partition.turns().journal());
+                bypassesJournal ? Optional.empty() : partition.loopContext().journal());
         if (round.journalWrite().isPresent()) {
-            partition.turns().toJournal(new JournalDriver.Round(this, round));
+            partition.loopContext().toJournal(new JournalDriver.Round(this, round));
         } else {
-            ports.flushThreads().execute(() -> run(round));
+            dependencies.flushThreads().execute(() -> run(round));
         }
     }
 
@@ -102,7 +102,7 @@ final class FlushDriver {
         if (round.isDone()) {
             completed(round);
         } else {
-            ports.flushThreads().execute(() -> run(round));
+            dependencies.flushThreads().execute(() -> run(round));
         }
     }
 
@@ -110,7 +110,7 @@ final class FlushDriver {
         try {
             long startNs = System.nanoTime();
             round.run();
-            ports.metrics().flushTook(System.nanoTime() - startNs);
+            dependencies.metrics().flushTook(System.nanoTime() - startNs);
             partition.loop().execute(() -> completed(round));
             round.evict();
         } catch (DiskFullException full) {

@@ -1,14 +1,14 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.concurrent.SingleFlight;
+import io.lograft.broker.concurrent.NonOverlappingTask;
 import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.io.DiskFault;
-import io.lograft.broker.log.journal.JournalRelease;
+import io.lograft.broker.log.journal.JournalSpaceReclaimTask;
 import io.lograft.broker.log.journal.JournalWrite;
-import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.journal.WriteAheadJournal;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class JournalDriver {
      *
      * @param isAllowed false while a broker that cannot read a journal may still be started on the directory
      */
-    public record Use(JournalConfig config, BooleanSupplier isAllowed) {}
+    public record Settings(JournalConfig config, BooleanSupplier isAllowed) {}
 
     /** A partition's round, which has a {@link FlushRound#journalWrite}. */
     record Round(FlushDriver owner, FlushRound round) {
@@ -47,29 +47,29 @@ public final class JournalDriver {
         }
     }
 
-    private final Use use;
-    private final Ports ports;
+    private final Settings settings;
+    private final ReplicaDependencies dependencies;
     private final Runnable aging;
-    private volatile Optional<LogJournal> journal = Optional.empty();
+    private volatile Optional<WriteAheadJournal> journal = Optional.empty();
 
     // Guarded by this object's monitor.
     private final Deque<Round> waiting = new ArrayDeque<>();
     private boolean isWriting;
 
-    public JournalDriver(Use use, Ports ports) {
-        this.use = use;
-        this.ports = ports;
-        this.aging = SingleFlight.on(ports.threads().journal(), this::ageNow);
+    public JournalDriver(Settings settings, ReplicaDependencies dependencies) {
+        this.settings = settings;
+        this.dependencies = dependencies;
+        this.aging = NonOverlappingTask.on(dependencies.threads().journal(), this::ageNow);
     }
 
     /** Opens the journal. Must be called once, before the directory's replicas start. */
     public void begin(LogDirectory directory) throws IOException {
-        journal = directory.beginJournal(use.config().sizeBytes());
+        journal = directory.beginJournal(settings.config().sizeBytes());
     }
 
     /** Returns the journal, or empty while the logs must fsync their segments directly. */
-    Optional<LogJournal> usable() {
-        return use.isAllowed().getAsBoolean() ? journal : Optional.empty();
+    Optional<WriteAheadJournal> usable() {
+        return settings.isAllowed().getAsBoolean() ? journal : Optional.empty();
     }
 
     // ---- rounds
@@ -86,7 +86,7 @@ public final class JournalDriver {
             }
             isWriting = true;
         }
-        ports.threads().journal().execute(this::writeBlock);
+        dependencies.threads().journal().execute(this::writeBlock);
     }
 
     private void writeBlock() {
@@ -102,7 +102,7 @@ public final class JournalDriver {
             handBack(rounds, round -> round.owner().failed(failed));
         }
         if (continues()) {
-            ports.threads().journal().execute(this::writeBlock);
+            dependencies.threads().journal().execute(this::writeBlock);
         }
     }
 
@@ -131,9 +131,9 @@ public final class JournalDriver {
             }
         }
         if (durable > 0) {
-            ports.metrics().flushTook(tookNs);
+            dependencies.metrics().flushTook(tookNs);
         }
-        ports.metrics().journaled(durable, bytes, rounds.size() - durable);
+        dependencies.metrics().journaled(durable, bytes, rounds.size() - durable);
     }
 
     private static void handBack(List<Round> rounds, Consumer<Round> onItsLoop) {
@@ -148,7 +148,7 @@ public final class JournalDriver {
 
     // ---- maintenance
 
-    /** See {@link LogJournal#age}. For one thread at a time. */
+    /** See {@link WriteAheadJournal#age}. For one thread at a time. */
     public void age() {
         if (journal.isPresent()) {
             aging.run();
@@ -160,7 +160,7 @@ public final class JournalDriver {
             journal.orElseThrow().age();
             releaseIfDue();
         } catch (IOException failed) {
-            ports.failures().failed("the journal", failed);
+            dependencies.failures().failed("the journal", failed);
         }
     }
 
@@ -168,16 +168,16 @@ public final class JournalDriver {
         journal.orElseThrow().beginRelease().ifPresent(release -> {
             AtomicInteger running = new AtomicInteger(RELEASE_THREADS);
             for (int i = 0; i < RELEASE_THREADS; i++) {
-                ports.flushThreads().execute(() -> forceNext(release, running));
+                dependencies.flushThreads().execute(() -> forceNext(release, running));
             }
         });
     }
 
-    private void forceNext(JournalRelease release, AtomicInteger running) {
+    private void forceNext(JournalSpaceReclaimTask release, AtomicInteger running) {
         long startNs = System.nanoTime();
         if (release.forceNext()) {
-            ports.metrics().flushTook(System.nanoTime() - startNs);
-            ports.flushThreads().execute(() -> forceNext(release, running));
+            dependencies.metrics().flushTook(System.nanoTime() - startNs);
+            dependencies.flushThreads().execute(() -> forceNext(release, running));
         } else if (running.decrementAndGet() == 0) {
             journal.orElseThrow().completeRelease(release);
             release.failure().ifPresent(this::releaseFailed);
@@ -186,10 +186,10 @@ public final class JournalDriver {
 
     private void releaseFailed(IOException failed) {
         if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
-            ports.failures().failed("a segment with records in the journal", failed);
+            dependencies.failures().failed("a segment with records in the journal", failed);
         } else {
             // The release is tried again after each block, and the metrics show the rounds that find no room meanwhile.
-            LOG.debug("the journal waits for a segment that cannot be forced: {}", DiskFault.inWords(failed));
+            LOG.debug("the journal waits for a segment that cannot be forced: {}", DiskFault.describe(failed));
         }
     }
 }

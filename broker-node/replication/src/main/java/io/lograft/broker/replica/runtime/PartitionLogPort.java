@@ -2,7 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.RemoteSpan;
+import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.model.EpochStart;
@@ -27,7 +27,7 @@ public record PartitionLogPort(PartitionLog log) implements ReplicaLog {
     }
 
     @Override
-    public RemoteSpan remote() {
+    public RemoteOffsetRange remote() {
         return log.remote();
     }
 

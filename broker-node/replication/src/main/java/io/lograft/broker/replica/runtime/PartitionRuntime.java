@@ -2,9 +2,9 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalWrite;
@@ -13,10 +13,10 @@ import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.validation.ProduceCheck;
-import io.lograft.broker.validation.WriteBan;
+import io.lograft.broker.validation.TopicWriteBan;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -36,9 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one replica on its partition loop, and is the entry point to it for all other threads. {@link LogEffects},
- * {@link PeerEffects} and {@link OpenRequests} execute its effects, {@link ReplicaQueries} serves queries, and
- * {@link ReplicaStorage} maintains its files. Owned by: partition loop, except for methods marked "any thread".
+ * Runs one replica on its partition loop, and is the entry point to it for all other threads.
+ * {@link LogEffectExecutor}, {@link ReplicationEffectExecutor} and {@link ReplicaRequestTracker} execute its effects,
+ * {@link ReplicaQueries} serves queries, and {@link ReplicaFileMaintenance} maintains its files. Owned by: partition
+ * loop, except for methods marked "any thread".
  */
 public final class PartitionRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRuntime.class);
@@ -49,25 +50,25 @@ public final class PartitionRuntime {
     private final boolean isSealed;
     private final PartitionLog log;
     private final PartitionReplica replica;
-    private final Driver<ReplicaEvent, ReplicaEffect> driver;
-    private final OpenRequests requests;
-    private final LogEffects logEffects;
-    private final PeerEffects peerEffects;
-    private final TransactionEffects transactionEffects;
+    private final StateMachineDriver<ReplicaEvent, ReplicaEffect> driver;
+    private final ReplicaRequestTracker requests;
+    private final LogEffectExecutor logEffects;
+    private final ReplicationEffectExecutor peerEffects;
+    private final TransactionEffectExecutor transactionEffects;
     private final FlushDriver flushes;
     private final RetentionCheck retention;
-    private final RemotePart remote;
-    private final ReplicaStorage storage;
+    private final ReplicaRemoteStorage remote;
+    private final ReplicaFileMaintenance storage;
     private final ReplicaQueries queries;
     private final ReplicaTimer timer;
     private final BrokerId broker;
-    private final FollowerReaders followerReaders;
-    private final Traffic traffic = new Traffic();
+    private final FollowerConsumerTracker followerReaders;
+    private final ReplicaTrafficMeter traffic = new ReplicaTrafficMeter();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     /** Completes once the replica has stopped and no other thread writes to its files. */
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
 
-    private volatile ReadView view = ReadView.NOTHING;
+    private volatile ReplicaReadView view = ReplicaReadView.NOTHING;
     private volatile ProduceCheck produceCheck;
     private volatile boolean isStopped;
     private volatile boolean hasFailed;
@@ -76,10 +77,13 @@ public final class PartitionRuntime {
 
     /** A pure replica with the log that it decides about. */
     public record Core(
-            PartitionReplica replica, PartitionLog log, Interceptor<ReplicaEvent, ReplicaEffect> interceptor) {}
+            PartitionReplica replica,
+            PartitionLog log,
+            StateMachineInterceptor<ReplicaEvent, ReplicaEffect> interceptor) {}
 
     /** The replica is idle until its first {@link #configure}. */
-    public PartitionRuntime(ReplicaSpec spec, Core core, LoopContext turns, Ports ports) {
+    public PartitionRuntime(
+            ReplicaSpec spec, Core core, PartitionLoopContext loopContext, ReplicaDependencies dependencies) {
         name = spec.name().toString();
         isSealed = SealedNames.isSealed(spec.name().topic());
         log = core.log();
@@ -87,21 +91,23 @@ public final class PartitionRuntime {
         log.keepMarkersFrom(replica::leastSentOffset);
         produceCheck = new ProduceCheck(spec.produce());
         internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
-        ReplicaLoop loop = new ReplicaLoop(turns.loop(), ports.threads().changes(), this::touch);
-        context = new ReplicaContext(spec.id(), spec.name(), log, turns, loop, ports, this::on);
-        driver = new Driver<>(replica::on, this::execute, turns.loop().clock()::nowMs, core.interceptor());
+        ReplicaLoop loop =
+                new ReplicaLoop(loopContext.loop(), dependencies.threads().changes(), this::touch);
+        context = new ReplicaContext(spec.id(), spec.name(), log, loopContext, loop, dependencies, this::on);
+        driver = new StateMachineDriver<>(
+                replica::on, this::execute, loopContext.loop().clock()::nowMs, core.interceptor());
         broker = spec.configuration().self();
-        followerReaders = new FollowerReaders(context);
-        requests = new OpenRequests(context);
+        followerReaders = new FollowerConsumerTracker(context);
+        requests = new ReplicaRequestTracker(context);
         flushes = new FlushDriver(context);
-        logEffects = new LogEffects(context, internalTopic, requests, flushes, traffic);
-        peerEffects = new PeerEffects(context, this::leadsIn);
-        driver.offloadBy(new BlockingEffects(log, loop));
-        transactionEffects = new TransactionEffects(context, requests, this::deliver);
+        logEffects = new LogEffectExecutor(context, internalTopic, requests, flushes, traffic);
+        peerEffects = new ReplicationEffectExecutor(context, this::leadsIn);
+        driver.offloadBy(new BlockingEffectOffloader(log, loop));
+        transactionEffects = new TransactionEffectExecutor(context, requests, this::deliver);
 
-        retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
-        remote = new RemotePart(context, replica, requests, flushes, retention);
-        storage = new ReplicaStorage(context, replica, flushes, retention);
+        retention = new RetentionCheck(context, spec.log().cleanup(), loopContext.retention());
+        remote = new ReplicaRemoteStorage(context, replica, requests, flushes, retention);
+        storage = new ReplicaFileMaintenance(context, replica, flushes, retention);
         queries = new ReplicaQueries(context, replica, this::isStopped);
         timer = new ReplicaTimer(context, replica);
     }
@@ -116,18 +122,18 @@ public final class PartitionRuntime {
     }
 
     /** The consumers that read here while the replica follows. Any thread. */
-    public FollowerReaders followerReaders() {
+    public FollowerConsumerTracker followerReaders() {
         return followerReaders;
     }
 
     /** Counts the bytes that clients write and read here. Any thread. */
-    public Traffic traffic() {
+    public ReplicaTrafficMeter traffic() {
         return traffic;
     }
 
     /** Counts a batch that was refused before it reached the replica. Any thread. */
     public void countRefusal(ErrorCode reason) {
-        context.ports().metrics().produceRefused(reason);
+        context.dependencies().metrics().produceRefused(reason);
     }
 
     /** Topic name and partition number, for people. */
@@ -156,12 +162,12 @@ public final class PartitionRuntime {
     }
 
     /** The state that readers may rely on now. Any thread. */
-    public ReadView view() {
+    public ReplicaReadView view() {
         return view;
     }
 
     /** Whole committed batches from an offset; see {@link PartitionLog#read}. Any thread; may read from disk. */
-    public LogRead read(long offset, int maxBytes, long endOffset) throws IOException {
+    public LogReadResult read(long offset, int maxBytes, long endOffset) throws IOException {
         return log.read(offset, maxBytes, endOffset);
     }
 
@@ -186,7 +192,7 @@ public final class PartitionRuntime {
     }
 
     /** The replica's side of remote storage. Any thread. */
-    public RemotePart remote() {
+    public ReplicaRemoteStorage remote() {
         return remote;
     }
 
@@ -196,7 +202,7 @@ public final class PartitionRuntime {
     }
 
     /** Returns the component that maintains the replica's files. Any thread. */
-    public ReplicaStorage storage() {
+    public ReplicaFileMaintenance storage() {
         return storage;
     }
 
@@ -209,9 +215,9 @@ public final class PartitionRuntime {
     public void configure(ReplicaSpec spec) {
         loop().execute(() -> {
             if (!spec.configuration().isLeader()) {
-                context.loop().turnAwayIfStuck(this::sendClientsAway);
+                context.loop().refuseIfStuck(this::sendClientsAway);
             }
-            context.loop().runWithLog(() -> takeUp(spec));
+            context.loop().runWithLog(() -> applySpec(spec));
         });
     }
 
@@ -220,19 +226,19 @@ public final class PartitionRuntime {
      * log waits for a hung disk.
      */
     private void sendClientsAway() {
-        view = ReadView.NOTHING;
-        requests.giveUp("its disk does not answer, and this broker no longer leads it");
+        view = ReplicaReadView.NOTHING;
+        requests.failInFlight("its disk does not answer, and this broker no longer leads it");
         watchers.forEach(Runnable::run);
     }
 
-    private void takeUp(ReplicaSpec spec) {
+    private void applySpec(ReplicaSpec spec) {
         if (isStopped) {
             declineToLead(spec.configuration());
             return;
         }
         peerEffects.throttle(spec.joining());
         logEffects.forgetStall();
-        logEffects.givenUp().configure(spec.configuration());
+        logEffects.recordSaver().configure(spec.configuration());
         log.reconfigure(spec.log());
         retention.reconfigure(spec.log().cleanup(), spec.remote());
         if (!spec.produce().equals(produceCheck.rules())) {
@@ -249,8 +255,8 @@ public final class PartitionRuntime {
     private void declineToLead(PartitionConfiguration configuration) {
         if (configuration.isLeader()) {
             replica.failure()
-                    .ifPresent(reason ->
-                            tellController(new ReplicaEffect.RequestHandOver(configuration.leaderEpoch(), reason)));
+                    .ifPresent(reason -> sendToController(
+                            new ReplicaEffect.RequestLeadershipTransfer(configuration.leaderEpoch(), reason)));
         }
     }
 
@@ -258,13 +264,13 @@ public final class PartitionRuntime {
      * Deletes the records below an offset; see {@link ReplicaEvent.DeletionRequested}. The callback runs once, on the
      * loop. Returns false if the loop is overloaded. Any thread.
      */
-    public boolean deleteRecords(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
+    public boolean deleteRecords(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> callback) {
         return context.loop().tryExecute(() -> {
             if (isStopped || retention.deletes()) {
-                remote.delete(beforeOffset, timeoutMs, answer);
+                remote.delete(beforeOffset, timeoutMs, callback);
             } else {
-                answer.accept(
-                        OpenRequests.refusedDeletion(
+                callback.accept(
+                        ReplicaRequestTracker.refusedDeletion(
                                 ErrorCode.POLICY_VIOLATION,
                                 name
                                         + ": with cleanup.policy=compact a record is deleted only when a newer record has the same key"));
@@ -301,15 +307,15 @@ public final class PartitionRuntime {
     }
 
     /** Submits a batch. Returns false and drops it if the loop is overloaded. Any thread. */
-    public boolean produce(ProduceWork work) {
-        return context.loop().tryExecute(() -> requests.produce(work), () -> requests.turnAway(work));
+    public boolean produce(ProduceBatchRequest work) {
+        return context.loop().tryExecute(() -> requests.produce(work), () -> requests.refuseAsNotLeader(work));
     }
 
     /**
      * Submits a client's batch, which is refused if its producer is new and the broker has too many. Returns false if
      * the loop is overloaded.
      */
-    public boolean produce(ProduceWork work, Supplier<Tenant> tenant, String clientId) {
+    public boolean produce(ProduceBatchRequest work, Supplier<Tenant> tenant, String clientId) {
         return context.loop()
                 .tryExecute(
                         () -> {
@@ -327,16 +333,16 @@ public final class PartitionRuntime {
                                 requests.produce(work);
                             }
                         },
-                        () -> requests.turnAway(work));
+                        () -> requests.refuseAsNotLeader(work));
     }
 
     /**
      * Takes batches that belong together, with no other batch between them. Once one is refused, those behind it are
      * refused too. Any thread; false as for {@link #produce}.
      */
-    public boolean produceTogether(List<ProduceWork> works) {
+    public boolean produceTogether(List<ProduceBatchRequest> works) {
         return context.loop()
-                .tryExecute(() -> requests.produceTogether(works), () -> works.forEach(requests::turnAway));
+                .tryExecute(() -> requests.produceTogether(works), () -> works.forEach(requests::refuseAsNotLeader));
     }
 
     /**
@@ -345,7 +351,7 @@ public final class PartitionRuntime {
      */
     public CompletableFuture<TransactionReply> writeMarker(TransactionalWrite write, TransactionDecision decision) {
         CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
-        ProduceWork work = ProduceWork.ofMarker(
+        ProduceBatchRequest work = ProduceBatchRequest.ofMarker(
                 write,
                 decision,
                 context.loop().clock().wallMs(),
@@ -355,7 +361,7 @@ public final class PartitionRuntime {
                                 : new TransactionReply.Written()));
         context.loop().execute(() -> {
             boolean isMirrored =
-                    produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent();
+                    produceCheck.rules().ban().filter(TopicWriteBan::isMirrored).isPresent();
             if (isMirrored && !isStopped && replica.isLeader()) {
                 // The producer's records were refused, and its marker would take an offset that belongs to the source.
                 reply.complete(new TransactionReply.Written());
@@ -382,7 +388,7 @@ public final class PartitionRuntime {
     private void touch() {
         if (!isTouched) {
             isTouched = true;
-            context.turns().touched(this);
+            context.loopContext().touched(this);
         }
     }
 
@@ -395,7 +401,7 @@ public final class PartitionRuntime {
             case ReplicaEffect.OfTransaction ofTransaction -> transactionEffects.execute(ofTransaction);
             case ReplicaEffect.ToClient toClient -> requests.execute(toClient);
             case ReplicaEffect.HighWatermarkChanged changed -> highWatermarkChanged();
-            case ReplicaEffect.ToController toController -> tellController(toController);
+            case ReplicaEffect.ToController toController -> sendToController(toController);
         }
         return null;
     }
@@ -411,11 +417,11 @@ public final class PartitionRuntime {
         }
     }
 
-    private void tellController(ReplicaEffect.ToController effect) {
-        ClusterProposals proposals = context.ports().proposals();
+    private void sendToController(ReplicaEffect.ToController effect) {
+        ReplicaControllerPort proposals = context.dependencies().proposals();
         switch (effect) {
             case ReplicaEffect.ProposeIsr proposal -> proposals.proposeIsr(id(), proposal);
-            case ReplicaEffect.RequestHandOver request -> proposals.requestHandOver(id(), request);
+            case ReplicaEffect.RequestLeadershipTransfer request -> proposals.requestLeadershipTransfer(id(), request);
             case ReplicaEffect.FailReplica failure -> {
                 LOG.error("{}: this replica stops, an invariant is broken: {}", name, failure.reason());
                 hasFailed = true;
@@ -441,7 +447,7 @@ public final class PartitionRuntime {
             // The turn ends when the log is back.
             return;
         }
-        replica.configuration().ifPresent(known -> flushes.follow(known.flushMode()));
+        replica.configuration().ifPresent(known -> flushes.useMode(known.flushMode()));
         flushes.startIfNeeded();
         publish();
         timer.update();
@@ -452,7 +458,7 @@ public final class PartitionRuntime {
             hasFailed = true;
             requests.failed(replica.failure().get());
         }
-        ReadView now = presentView();
+        ReplicaReadView now = presentView();
         if (hasViewChanged || !now.equals(view)) {
             view = now;
             hasViewChanged = false;
@@ -460,11 +466,11 @@ public final class PartitionRuntime {
         }
     }
 
-    private ReadView presentView() {
+    private ReplicaReadView presentView() {
         int epoch =
                 replica.configuration().map(PartitionConfiguration::leaderEpoch).orElse(-1);
         long highWatermark = replica.highWatermark();
-        return new ReadView(
+        return new ReplicaReadView(
                 role(),
                 epoch,
                 highWatermark,
@@ -473,11 +479,11 @@ public final class PartitionRuntime {
                 replica.readReplicas());
     }
 
-    private ReadView.Role role() {
+    private ReplicaReadView.Role role() {
         if (replica.isLeader()) {
-            return ReadView.Role.LEADER;
+            return ReplicaReadView.Role.LEADER;
         }
-        return replica.servesAsFollower() ? ReadView.Role.FOLLOWER : ReadView.Role.NONE;
+        return replica.servesAsFollower() ? ReplicaReadView.Role.FOLLOWER : ReplicaReadView.Role.NONE;
     }
 
     // ---- for the replica's host
@@ -501,9 +507,9 @@ public final class PartitionRuntime {
         isStopped = true;
         driver.stop();
         timer.stop();
-        logEffects.givenUp().stop();
-        context.ports().leaders().forget(id());
-        view = ReadView.NOTHING;
+        logEffects.recordSaver().stop();
+        context.dependencies().leaders().forget(id());
+        view = ReplicaReadView.NOTHING;
         requests.stop();
         remote.stop();
         watchers.forEach(Runnable::run);
@@ -521,7 +527,7 @@ public final class PartitionRuntime {
 
     /** Reports a failed read if the cause is damage to this replica's files. Any thread. */
     public void readFailed(IOException failed) {
-        if (Ports.StorageFailures.isOfOneReplica(failed)) {
+        if (ReplicaDependencies.StorageFailures.isOfOneReplica(failed)) {
             context.readFailed(failed);
         }
     }
@@ -530,8 +536,8 @@ public final class PartitionRuntime {
      * Reports damage that cannot be repaired in place. The replica is refilled if another has all committed records.
      * Any thread.
      */
-    public void giveUp(IOException damage) {
-        if (Ports.StorageFailures.isOfOneReplica(damage)) {
+    public void reportUnrepairable(IOException damage) {
+        if (ReplicaDependencies.StorageFailures.isOfOneReplica(damage)) {
             context.report(damage);
         }
     }
@@ -551,11 +557,11 @@ public final class PartitionRuntime {
     }
 
     public EventLoop loop() {
-        return context.turns().loop();
+        return context.loopContext().loop();
     }
 
     /** The threads that may wait for this replica's disk. Any thread. */
     public DiskThreads diskThreads() {
-        return context.ports().threads();
+        return context.dependencies().threads();
     }
 }

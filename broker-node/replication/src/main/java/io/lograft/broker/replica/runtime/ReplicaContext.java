@@ -18,9 +18,9 @@ record ReplicaContext(
         PartitionId id,
         TopicPartition name,
         PartitionLog log,
-        LoopContext turns,
+        PartitionLoopContext loopContext,
         ReplicaLoop loop,
-        Ports ports,
+        ReplicaDependencies dependencies,
         Consumer<ReplicaEvent> events) {
     /** Work on the log that may wait for the disk. */
     interface DiskWork<T> {
@@ -52,12 +52,12 @@ record ReplicaContext(
 
     /** Reports the replica as damaged or its directory as failed, whichever the cause says. Any thread. */
     void report(IOException failed) {
-        ports.failures().report(id, name, failed);
+        dependencies.failures().report(id, name, failed);
     }
 
     /** Reports a failed read that will be retried, so that the damage may first be repaired in place. Any thread. */
     void readFailed(IOException failed) {
-        ports.failures().readFailed(id, name, failed);
+        dependencies.failures().readFailed(id, name, failed);
     }
 
     /**
@@ -67,7 +67,7 @@ record ReplicaContext(
     void storageFailed(IOException failed) {
         report(failed);
         if (!(failed instanceof CorruptLogException)) {
-            on(new ReplicaEvent.StorageFailed(DiskFault.inWords(failed)));
+            on(new ReplicaEvent.StorageFailed(DiskFault.describe(failed)));
         }
     }
 }

@@ -28,7 +28,7 @@ final class ReplicaLoop implements Executor {
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
     private volatile boolean isFull;
 
-    private boolean isTurningAway;
+    private boolean isRefusing;
 
     /** A client's request that can be refused without access to the log. */
     private record Refusable(Runnable task, Runnable refusal) implements Runnable {
@@ -60,7 +60,7 @@ final class ReplicaLoop implements Executor {
     }
 
     /**
-     * Submits a request unless the loop is overloaded. Its {@code refusal} runs instead if {@link #turnAwayIfStuck} has
+     * Submits a request unless the loop is overloaded. Its {@code refusal} runs instead if {@link #refuseIfStuck} has
      * found the disk stuck.
      */
     boolean tryExecute(Runnable task, Runnable refusal) {
@@ -71,14 +71,14 @@ final class ReplicaLoop implements Executor {
      * If the current change is still running after a short timeout, runs {@code stuck} and refuses requests until the
      * change ends. Loop only.
      */
-    void turnAwayIfStuck(Runnable stuck) {
+    void refuseIfStuck(Runnable stuck) {
         Runnable change = changes.peek();
         if (change == null) {
             return;
         }
         loop.schedule(STUCK_MS, () -> {
             if (change.equals(changes.peek())) {
-                isTurningAway = true;
+                isRefusing = true;
                 stuck.run();
                 isFull = false;
                 for (int count = waiting.size(); count > 0; count--) {
@@ -94,7 +94,7 @@ final class ReplicaLoop implements Executor {
 
     /** Runs the task now, or when the log is back. Loop only. */
     void runWithLog(Runnable task) {
-        if (isTurningAway && task instanceof Refusable request) {
+        if (isRefusing && task instanceof Refusable request) {
             request.refusal().run();
         } else if (isLogLent()) {
             waiting.add(task);
@@ -128,7 +128,7 @@ final class ReplicaLoop implements Executor {
 
     private void takeBack(Runnable then) {
         changes.remove();
-        isTurningAway = false;
+        isRefusing = false;
         if (isLogLent()) {
             beginChange();
         }

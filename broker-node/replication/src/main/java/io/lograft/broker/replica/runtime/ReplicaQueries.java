@@ -3,7 +3,7 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -32,56 +32,56 @@ public final class ReplicaQueries {
     }
 
     /** Checks whether a fetch may read from this offset, and how far. */
-    public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
-        return judge(() -> replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch), answer);
+    public boolean checkFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchDecision> callback) {
+        return evaluate(() -> replica.checkFetch(offset, clientLeaderEpoch, lastReadEpoch), callback);
     }
 
     /** Queries the end offset that may be reported to clients. */
-    public boolean judgeEnd(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
-        return judge(() -> replica.judgeEnd(clientLeaderEpoch), answer);
+    public boolean checkEndOffset(int clientLeaderEpoch, Consumer<FetchDecision> callback) {
+        return evaluate(() -> replica.checkEndOffset(clientLeaderEpoch), callback);
     }
 
-    /** Runs {@link PartitionReplica#judgeLeadership} on the loop. */
-    public boolean judgeLeadership(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
-        return judge(() -> replica.judgeLeadership(clientLeaderEpoch), answer);
+    /** Runs {@link PartitionReplica#checkLeadership} on the loop. */
+    public boolean checkLeadership(int clientLeaderEpoch, Consumer<FetchDecision> callback) {
+        return evaluate(() -> replica.checkLeadership(clientLeaderEpoch), callback);
     }
 
-    private boolean judge(Supplier<FetchVerdict> verdict, Consumer<FetchVerdict> answer) {
+    private boolean evaluate(Supplier<FetchDecision> decision, Consumer<FetchDecision> callback) {
         return context.loop()
                 .tryExecute(
-                        () -> answer.accept(isStopped.getAsBoolean() ? gone() : withStableOffset(verdict.get())),
-                        () -> answer.accept(gone()));
+                        () -> callback.accept(isStopped.getAsBoolean() ? gone() : withStableOffset(decision.get())),
+                        () -> callback.accept(gone()));
     }
 
-    private FetchVerdict withStableOffset(FetchVerdict verdict) {
-        return verdict instanceof FetchVerdict.Committed bounds
-                ? new FetchVerdict.Committed(
+    private FetchDecision withStableOffset(FetchDecision decision) {
+        return decision instanceof FetchDecision.Committed bounds
+                ? new FetchDecision.Committed(
                         bounds.highWatermark(),
                         bounds.logStartOffset(),
                         bounds.leaderEpoch(),
                         log.lastStableOffset(bounds.highWatermark()))
-                : verdict;
+                : decision;
     }
 
-    private FetchVerdict gone() {
-        return new FetchVerdict.Refused(
+    private FetchDecision gone() {
+        return new FetchDecision.Refused(
                 ErrorCode.NOT_LEADER, context.name() + " is no longer here", Optional.empty(), -1, -1, -1, -1);
     }
 
     /** Runs {@link PartitionReplica#endOfEpoch} on the loop. */
-    public boolean endOfEpoch(int leaderEpoch, LongConsumer answer) {
-        return context.loop().tryExecute(() -> answer.accept(replica.endOfEpoch(leaderEpoch)));
+    public boolean endOfEpoch(int leaderEpoch, LongConsumer callback) {
+        return context.loop().tryExecute(() -> callback.accept(replica.endOfEpoch(leaderEpoch)));
     }
 
     /** Queries the producers that the log knows. */
-    public boolean producers(Consumer<List<ProducerStatus>> answer) {
-        return context.loop().tryExecute(() -> answer.accept(log.producers()));
+    public boolean producers(Consumer<List<ProducerStatus>> callback) {
+        return context.loop().tryExecute(() -> callback.accept(log.producers()));
     }
 
     /** Queries the last batch of the first known producer in the list. */
-    public boolean lastOf(List<Long> producerIds, Consumer<Optional<ProducerStates.Entry>> answer) {
+    public boolean lastOf(List<Long> producerIds, Consumer<Optional<ProducerStates.Entry>> callback) {
         return context.loop()
-                .tryExecute(() -> answer.accept(producerIds.stream()
+                .tryExecute(() -> callback.accept(producerIds.stream()
                         .flatMap(id -> log.lastOf(id).stream())
                         .findFirst()));
     }

@@ -24,7 +24,7 @@ public record ReplicaSpec(
         PartitionConfiguration configuration,
         Joining joining,
         boolean isInternal,
-        RemoteSpec remote,
+        RemoteLogSpec remote,
         OffsetGaps gaps) {
 
     /** Creates a specification without remote storage. */
@@ -36,7 +36,7 @@ public record ReplicaSpec(
             PartitionConfiguration configuration,
             Joining joining,
             boolean isInternal) {
-        this(id, name, log, produce, configuration, joining, isInternal, RemoteSpec.NONE, OffsetGaps.NONE);
+        this(id, name, log, produce, configuration, joining, isInternal, RemoteLogSpec.NONE, OffsetGaps.NONE);
     }
 
     /** Creates a specification without remote storage or throttled followers. */

@@ -13,27 +13,27 @@ import java.util.OptionalLong;
  */
 final class RetentionCheck {
     private final ReplicaContext partition;
-    private final RetentionPace pace;
+    private final RetentionSchedule pace;
     private CleanupConfig config;
-    private RemoteSpec remote = RemoteSpec.NONE;
-    private long nextLookMs;
+    private RemoteLogSpec remote = RemoteLogSpec.NONE;
+    private long nextCheckMs;
 
     /** Set by any thread. */
     volatile RetentionHold hold = RetentionHold.NONE;
 
-    RetentionCheck(ReplicaContext partition, CleanupConfig config, RetentionPace pace) {
+    RetentionCheck(ReplicaContext partition, CleanupConfig config, RetentionSchedule pace) {
         this.partition = partition;
         this.pace = pace;
         this.config = config;
-        this.nextLookMs = partition.loop().clock().nowMs() + pace.intervalMs();
+        this.nextCheckMs = partition.loop().clock().nowMs() + pace.intervalMs();
     }
 
     /** Changed settings, and a new upload, apply with the next tick. */
-    void reconfigure(CleanupConfig newer, RemoteSpec uploaded) {
+    void reconfigure(CleanupConfig newer, RemoteLogSpec uploaded) {
         if (!newer.equals(config) || !uploaded.equals(remote)) {
             config = newer;
             remote = uploaded;
-            nextLookMs = partition.loop().clock().nowMs();
+            nextCheckMs = partition.loop().clock().nowMs();
         }
     }
 
@@ -53,10 +53,10 @@ final class RetentionCheck {
         if (replica.isLeader() && log.remote().startOffset() > log.logStartOffset()) {
             partition.on(new ReplicaEvent.RetentionDue(log.remote().startOffset()));
         }
-        if (nowMs < nextLookMs || !replica.isLeader()) {
+        if (nowMs < nextCheckMs || !replica.isLeader()) {
             return;
         }
-        nextLookMs = nowMs + pace.intervalMs();
+        nextCheckMs = nowMs + pace.intervalMs();
         boolean isTiered = remote.isTiered(config);
         if (isTiered ? config.compacts() : !config.deletes()) {
             if (!isTiered) {
@@ -86,7 +86,7 @@ final class RetentionCheck {
         if (expired <= Math.max(heldFrom, log.logStartOffset())) {
             return expired;
         }
-        nextLookMs = partition.loop().clock().nowMs();
+        nextCheckMs = partition.loop().clock().nowMs();
         return RetentionPolicy.logStart(log.retained(), config.retention(), heldFrom, wallMs);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.FileDeletionTask;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,8 +16,8 @@ final class SegmentDeleter {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentDeleter.class);
 
     private final ReplicaContext partition;
-    private final Deque<Deletion> deletions = new ArrayDeque<>();
-    private final BackgroundWork work = new BackgroundWork();
+    private final Deque<FileDeletionTask> deletions = new ArrayDeque<>();
+    private final BackgroundLogTaskGuard work = new BackgroundLogTaskGuard();
 
     SegmentDeleter(ReplicaContext partition) {
         this.partition = partition;
@@ -29,18 +29,18 @@ final class SegmentDeleter {
     }
 
     private void deleteNext() {
-        Deletion next = work.mayBegin() ? deletions.poll() : null;
+        FileDeletionTask next = work.mayBegin() ? deletions.poll() : null;
         if (next != null) {
             work.begin();
-            partition.ports().flushThreads().execute(() -> delete(next));
+            partition.dependencies().flushThreads().execute(() -> delete(next));
         }
     }
 
-    private void delete(Deletion segment) {
+    private void delete(FileDeletionTask segment) {
         try {
             segment.run();
             if (segment.recordBytes() > 0) {
-                partition.ports().metrics().deleted(segment.recordBytes());
+                partition.dependencies().metrics().deleted(segment.recordBytes());
             }
             partition.loop().execute(this::deleted);
         } catch (IOException failed) {
@@ -50,7 +50,7 @@ final class SegmentDeleter {
                     LOG.warn(
                             "{}: cannot remove the files of a deleted segment: {}",
                             partition.name(),
-                            DiskFault.inWords(failed));
+                            DiskFault.describe(failed));
                 } else {
                     partition.storageFailed(failed);
                 }

@@ -8,7 +8,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
@@ -35,17 +35,17 @@ import org.slf4j.LoggerFactory;
  * the public methods may be called by any thread.
  */
 public final class LeaderConnections implements AutoCloseable {
-    private static final MethodDescriptor<ReplicateRequest, LeaderMessage> REPLICATE =
-            LeaderMessage.method(ByteBufAllocator.DEFAULT);
+    private static final MethodDescriptor<ReplicateRequest, PooledReplicateResponse> REPLICATE =
+            PooledReplicateResponse.method(ByteBufAllocator.DEFAULT);
     private static final Logger LOG = LoggerFactory.getLogger(LeaderConnections.class);
-    private static final Backoff PAUSES = new Backoff(50, 1_000);
+    private static final Backoff BACKOFF = new Backoff(50, 1_000);
 
     private final EventLoop loop;
     private final PeerChannels channels;
     private final ReplicaInbox inbox;
     private final Supplier<ReplicateRequest.Hello> hello;
-    private final Map<Long, LeaderStream> streams = new ConcurrentHashMap<>();
-    private final CopyIntake intake = new CopyIntake();
+    private final Map<Long, ReplicationStreamToLeader> streams = new ConcurrentHashMap<>();
+    private final CatchUpReceiveThrottle intake = new CatchUpReceiveThrottle();
     // Owned by the loop.
     private final Map<BrokerId, Leader> leaders = new HashMap<>();
     private long lastStreamId;
@@ -65,12 +65,12 @@ public final class LeaderConnections implements AutoCloseable {
     }
 
     /** Returns the throttle for inbound catch-up traffic. */
-    public CopyIntake intake() {
+    public CatchUpReceiveThrottle intake() {
         return intake;
     }
 
     /** The open stream with this id. */
-    public Optional<LeaderStream> stream(long streamId) {
+    public Optional<ReplicationStreamToLeader> stream(long streamId) {
         return Optional.ofNullable(streams.get(streamId));
     }
 
@@ -147,11 +147,11 @@ public final class LeaderConnections implements AutoCloseable {
         private final BrokerId id;
         private boolean isKept;
         private final Set<PartitionId> partitions = new HashSet<>();
-        private final Map<StreamKind, Link> links = new EnumMap<>(StreamKind.class);
+        private final Map<ReplicationStreamKind, Link> links = new EnumMap<>(ReplicationStreamKind.class);
 
         private Leader(BrokerId id) {
             this.id = id;
-            for (StreamKind kind : StreamKind.values()) {
+            for (ReplicationStreamKind kind : ReplicationStreamKind.values()) {
                 links.put(kind, new Link(this, kind));
             }
         }
@@ -160,13 +160,13 @@ public final class LeaderConnections implements AutoCloseable {
     /** One of the two streams to a leader, through all its attempts. */
     private final class Link {
         private final Leader leader;
-        private final StreamKind kind;
-        private LeaderStream stream;
+        private final ReplicationStreamKind kind;
+        private ReplicationStreamToLeader stream;
         private boolean isOpen;
         private boolean isDropped;
-        private long pauseMs;
+        private long backoffMs;
 
-        private Link(Leader leader, StreamKind kind) {
+        private Link(Leader leader, ReplicationStreamKind kind) {
             this.leader = leader;
             this.kind = kind;
         }
@@ -180,7 +180,7 @@ public final class LeaderConnections implements AutoCloseable {
         }
 
         private void openUnlessPausing() {
-            if (stream == null && pauseMs == 0) {
+            if (stream == null && backoffMs == 0) {
                 open();
             }
         }
@@ -190,26 +190,26 @@ public final class LeaderConnections implements AutoCloseable {
                 return;
             }
             Optional<ManagedChannel> channel =
-                    (kind == StreamKind.CATCH_UP ? channels.forCopies() : channels).channelTo(leader.id);
+                    (kind == ReplicationStreamKind.CATCH_UP ? channels.forCopies() : channels).channelTo(leader.id);
             if (channel.isEmpty()) {
                 retryLater();
                 return;
             }
             channel.get().resetConnectBackoff();
-            stream = new LeaderStream(++lastStreamId, leader.id, kind);
+            stream = new ReplicationStreamToLeader(++lastStreamId, leader.id, kind);
             ClientCalls.asyncBidiStreamingCall(
                     channel.get().newCall(REPLICATE, CallOptions.DEFAULT), new Responses(this, stream));
             stream.greet(hello.get().toBuilder()
-                    .setKind(StreamMessages.toProto(kind))
+                    .setKind(ReplicationMessageDecoder.toProto(kind))
                     .build());
         }
 
-        private void opened(LeaderStream which) {
+        private void opened(ReplicationStreamToLeader which) {
             if (which != stream || isOpen) {
                 return;
             }
             isOpen = true;
-            pauseMs = 0;
+            backoffMs = 0;
             streams.put(which.id(), which);
             LOG.info("{} stream {} to broker {} is open", kind, which.id(), leader.id);
             for (PartitionId partition : leader.partitions) {
@@ -217,7 +217,7 @@ public final class LeaderConnections implements AutoCloseable {
             }
         }
 
-        private void closed(LeaderStream which, String reason) {
+        private void closed(ReplicationStreamToLeader which, String reason) {
             if (which != stream) {
                 return;
             }
@@ -235,13 +235,13 @@ public final class LeaderConnections implements AutoCloseable {
 
         private void retryLater() {
             if (!isDropped && !isClosed) {
-                pauseMs = PAUSES.afterMs(pauseMs);
-                loop.schedule(pauseMs, this::open);
+                backoffMs = BACKOFF.afterMs(backoffMs);
+                loop.schedule(backoffMs, this::open);
             }
         }
 
         private void renew() {
-            LeaderStream former = stream;
+            ReplicationStreamToLeader former = stream;
             if (former != null) {
                 former.close();
                 closed(former, "this broker has registered again");
@@ -259,12 +259,12 @@ public final class LeaderConnections implements AutoCloseable {
     }
 
     /** Callbacks of one call; they come one at a time on a network thread. */
-    private final class Responses implements ClientResponseObserver<ReplicateRequest, LeaderMessage> {
+    private final class Responses implements ClientResponseObserver<ReplicateRequest, PooledReplicateResponse> {
         private final Link link;
-        private final LeaderStream stream;
+        private final ReplicationStreamToLeader stream;
         private boolean isAccepted;
 
-        private Responses(Link link, LeaderStream stream) {
+        private Responses(Link link, ReplicationStreamToLeader stream) {
             this.link = link;
             this.stream = stream;
         }
@@ -275,14 +275,14 @@ public final class LeaderConnections implements AutoCloseable {
         }
 
         @Override
-        public void onNext(LeaderMessage message) {
+        public void onNext(PooledReplicateResponse message) {
             if (!isAccepted) {
                 isAccepted = true;
                 message.discard();
                 loop.execute(() -> link.opened(stream));
                 return;
             }
-            if (stream.kind() == StreamKind.CATCH_UP && message.hasRecords()) {
+            if (stream.kind() == ReplicationStreamKind.CATCH_UP && message.hasRecords()) {
                 stream.grant(intake.received(stream.leader(), loop.clock().nowMs()));
             }
             message.deliver(stream.id(), inbox);

@@ -3,10 +3,10 @@ package io.lograft.broker.replica.transport;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.replica.ReaderState;
+import io.lograft.broker.replica.FollowerReadState;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.StreamKind;
-import io.lograft.broker.transport.Responder;
+import io.lograft.broker.replica.ReplicationStreamKind;
+import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -44,9 +44,9 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
 
     private final Supplier<String> clusterId;
     private final ReplicaInbox inbox;
-    private final Map<Long, FollowerStream> streams = new ConcurrentHashMap<>();
+    private final Map<Long, ReplicationStreamToFollower> streams = new ConcurrentHashMap<>();
     private final AtomicLong lastStreamId = new AtomicLong();
-    private final CopyThrottle throttle = new CopyThrottle();
+    private final CatchUpSendThrottle throttle = new CatchUpSendThrottle();
     private volatile Function<VerifyReplicaRequest, CompletableFuture<VerifyReplicaResponse>> verifier = request ->
             CompletableFuture.failedFuture(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "no log directory is open yet"));
 
@@ -57,12 +57,12 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
     }
 
     /** Limits the sending to replicas that catch up. */
-    public CopyThrottle throttle() {
+    public CatchUpSendThrottle throttle() {
         return throttle;
     }
 
     /** The open stream with this id. */
-    public Optional<FollowerStream> stream(long streamId) {
+    public Optional<ReplicationStreamToFollower> stream(long streamId) {
         return Optional.ofNullable(streams.get(streamId));
     }
 
@@ -78,13 +78,13 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
 
     @Override
     public void verifyReplica(VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> peer) {
-        Responder.serve(peer, () -> verifier.apply(request));
+        GrpcUnaryResponder.serve(peer, () -> verifier.apply(request));
     }
 
     /** The callbacks of one stream, which come one at a time. */
     private final class Session implements StreamObserver<ReplicateRequest> {
         private final ServerCallStreamObserver<ReplicateResponse> observer;
-        private FollowerStream stream;
+        private ReplicationStreamToFollower stream;
 
         private Session(ServerCallStreamObserver<ReplicateResponse> observer) {
             this.observer = observer;
@@ -100,7 +100,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                 return;
             }
             if (request.getCopyBytesPerSecond() > 0) {
-                stream.granted(new CopyGrant(request.getCopyBytesPerSecond(), 1 - request.getCopyReduction()));
+                stream.granted(new CatchUpRateGrant(request.getCopyBytesPerSecond(), 1 - request.getCopyReduction()));
             }
             try {
                 request.getFollowsList().forEach(this::follow);
@@ -124,9 +124,9 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                                 + ", but this broker belongs to " + clusterId.get());
                 return;
             }
-            StreamKind kind = switch (hello.getKind()) {
-                case STREAM_KIND_IN_SYNC -> StreamKind.IN_SYNC;
-                case STREAM_KIND_CATCH_UP -> StreamKind.CATCH_UP;
+            ReplicationStreamKind kind = switch (hello.getKind()) {
+                case STREAM_KIND_IN_SYNC -> ReplicationStreamKind.IN_SYNC;
+                case STREAM_KIND_CATCH_UP -> ReplicationStreamKind.CATCH_UP;
                 case STREAM_KIND_UNSPECIFIED, UNRECOGNIZED -> null;
             };
             if (kind == null || hello.getBrokerId() < 0) {
@@ -135,7 +135,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                         "Hello has stream kind " + hello.getKindValue() + " and broker id " + hello.getBrokerId());
                 return;
             }
-            stream = new FollowerStream(
+            stream = new ReplicationStreamToFollower(
                     lastStreamId.incrementAndGet(),
                     new BrokerId(hello.getBrokerId()),
                     hello.getBrokerEpoch(),
@@ -166,7 +166,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                             epochs,
                             follow.getRefilledBelow()));
             if (!isKnown) {
-                stream.add(new PartitionMessages(partition)
+                stream.add(new ReplicationMessageEncoder(partition)
                         .refusal(
                                 follow.getNumber(),
                                 ErrorCode.UNKNOWN_PARTITION,
@@ -237,10 +237,10 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
         }
     }
 
-    private static ReaderState readers(FollowerAck ack) {
+    private static FollowerReadState readers(FollowerAck ack) {
         if (!ack.getServesReaders()) {
-            return ReaderState.REFUSED;
+            return FollowerReadState.REFUSED;
         }
-        return ack.getHasReaders() ? ReaderState.PRESENT : ReaderState.WELCOME;
+        return ack.getHasReaders() ? FollowerReadState.PRESENT : FollowerReadState.WELCOME;
     }
 }

@@ -1,14 +1,14 @@
 package io.lograft.broker.service.policy;
 
-import static io.lograft.metadata.setting.PolicySettingTable.PARTITIONS_MAX;
-import static io.lograft.metadata.setting.PolicySettingTable.PARTITIONS_MIN;
-import static io.lograft.metadata.setting.PolicySettingTable.REPLICAS_MAX;
-import static io.lograft.metadata.setting.PolicySettingTable.REPLICAS_MIN;
+import static io.lograft.metadata.setting.TopicPolicySettingTable.PARTITIONS_MAX;
+import static io.lograft.metadata.setting.TopicPolicySettingTable.PARTITIONS_MIN;
+import static io.lograft.metadata.setting.TopicPolicySettingTable.REPLICAS_MAX;
+import static io.lograft.metadata.setting.TopicPolicySettingTable.REPLICAS_MIN;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.lograft.metadata.setting.PolicySettingTable;
 import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.TopicPolicySettingTable;
 import io.lograft.model.Amount;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +23,10 @@ import java.util.stream.Stream;
  */
 public final class TopicPolicy {
     // RE2 takes linear time, so no topic name can keep a network thread busy.
-    private static final Setting<Pattern> NAME = PolicySettingTable.NAME_PATTERN.readAs(TopicPolicy::pattern);
-    private static final Setting<Pattern> EXEMPT = PolicySettingTable.EXEMPT_PATTERN.readAs(TopicPolicy::pattern);
-    private static final Setting<List<SettingRule>> RULES = PolicySettingTable.SETTINGS.readAs(SettingRule::parseAll);
+    private static final Setting<Pattern> NAME = TopicPolicySettingTable.NAME_PATTERN.readAs(TopicPolicy::pattern);
+    private static final Setting<Pattern> EXEMPT = TopicPolicySettingTable.EXEMPT_PATTERN.readAs(TopicPolicy::pattern);
+    private static final Setting<List<TopicSettingRule>> RULES =
+            TopicPolicySettingTable.SETTINGS.readAs(TopicSettingRule::parseAll);
 
     /** All settings of a policy. Their {@code read} refuses a wrong pattern or rule, which the quorum does not. */
     public static final List<Setting<?>> SETTINGS =
@@ -43,7 +44,7 @@ public final class TopicPolicy {
     private final Map<String, String> written;
     private final Optional<Pattern> name;
     private final Optional<Pattern> exempt;
-    private final List<SettingRule> rules;
+    private final List<TopicSettingRule> rules;
 
     /** Parses a policy from the values of those {@link #SETTINGS} that are set, by key. */
     TopicPolicy(Map<String, String> written) {

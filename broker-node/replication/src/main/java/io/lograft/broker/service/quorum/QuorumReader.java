@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** Describes the metadata quorum by querying its leader, which alone knows every voter's progress. Thread-safe. */
 public final class QuorumReader {
-    private final Facts facts;
+    private final LocalState localState;
     private final LeaderCall leaderCall;
 
     /** The quorum state that this broker knows locally. */
-    public interface Facts {
+    public interface LocalState {
         BrokerId self();
 
         /** The controller, where one is known. */
@@ -34,30 +34,31 @@ public final class QuorumReader {
     /** Queries another broker for its view of the quorum. */
     public interface LeaderCall {
         /** Requests the leader's view. Fails if it does not respond. */
-        CompletableFuture<QuorumView> ask(BrokerId leader);
+        CompletableFuture<QuorumView> describe(BrokerId leader);
     }
 
-    public QuorumReader(Facts facts, LeaderCall leaderCall) {
-        this.facts = facts;
+    public QuorumReader(LocalState localState, LeaderCall leaderCall) {
+        this.localState = localState;
         this.leaderCall = leaderCall;
     }
 
     /** The leader's view, or else this broker's; empty if there is neither. Never fails. */
     public CompletableFuture<Optional<QuorumView>> describe() {
-        return facts.controller()
-                .filter(leader -> !leader.equals(facts.self()))
-                .map(leaderCall::ask)
-                .map(answer -> answer.handle((view, failure) -> failure == null ? Optional.of(view) : ownView()))
-                .orElseGet(() -> CompletableFuture.completedFuture(ownView()));
+        return localState
+                .controller()
+                .filter(leader -> !leader.equals(localState.self()))
+                .map(leaderCall::describe)
+                .map(response -> response.handle((view, failure) -> failure == null ? Optional.of(view) : localView()))
+                .orElseGet(() -> CompletableFuture.completedFuture(localView()));
     }
 
     /** Why there is no description. */
     public String whyUnknown() {
-        return "broker " + facts.self() + " does not vote, and the quorum's leader is not known or not reachable";
+        return "broker " + localState.self() + " does not vote, and the quorum's leader is not known or not reachable";
     }
 
     /** The view of this broker's voter, empty where it does not vote. */
-    public Optional<QuorumView> ownView() {
-        return facts.status().map(status -> QuorumView.of(status, facts.stalled(), facts.wrongClocks()));
+    public Optional<QuorumView> localView() {
+        return localState.status().map(status -> QuorumView.of(status, localState.stalled(), localState.wrongClocks()));
     }
 }

@@ -1,12 +1,12 @@
 package io.lograft.broker.service.read;
 
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReadView;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.offset.LeaderOffsets;
-import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -15,25 +15,25 @@ import java.util.concurrent.Executor;
 
 /**
  * Opens a {@link ReadCursor} for a consumer's fetch: finds the replica, and validates the client's offset and epochs. A
- * client that names a rack may read from a follower; see {@link RackReads}. Thread-safe.
+ * client that names a rack may read from a follower; see {@link FollowerFetchPolicy}. Thread-safe.
  */
 public final class PartitionReader {
     private final PartitionRegistry partitions;
-    private final Leaderships leaderships;
-    private final ReadJudge judge;
-    private final LeaderOffsets offsets;
-    private final ReadSource source;
+    private final PartitionLeaderLookup leaderLookup;
+    private final FetchOffsetValidator judge;
+    private final LeaderOffsetLookup offsets;
+    private final FetchBatchSource source;
     private final ReadBuffers buffers;
 
     public PartitionReader(
             PartitionRegistry partitions,
-            Leaderships leaderships,
-            ReadJudge judge,
-            LeaderOffsets offsets,
-            ReadSource source,
+            PartitionLeaderLookup leaderLookup,
+            FetchOffsetValidator judge,
+            LeaderOffsetLookup offsets,
+            FetchBatchSource source,
             ReadBuffers buffers) {
         this.partitions = partitions;
-        this.leaderships = leaderships;
+        this.leaderLookup = leaderLookup;
         this.judge = judge;
         this.offsets = offsets;
         this.source = source;
@@ -46,27 +46,28 @@ public final class PartitionReader {
      * @param loop the caller's loop, which owns the cursor
      * @param wake runs, on any thread, when the cursor has changed since its last poll
      */
-    public ReadCursor open(PartitionId id, ReadStart wanted, Executor loop, Runnable wake) {
+    public ReadCursor open(PartitionId id, FetchStartPosition wanted, Executor loop, Runnable wake) {
         PartitionRuntime partition = partitions.find(id).orElse(null);
-        ReadStart start = partition == null
+        FetchStartPosition start = partition == null
                 ? wanted
                 : wanted.pastExpiredGap(partition.gaps(), partition.view().logStartOffset());
-        ReadCursor cursor = new ReadCursor(partition, start, leaderships, source, loop, wake);
+        ReadCursor cursor = new ReadCursor(partition, start, leaderLookup, source, loop, wake);
         if (partition == null) {
-            Leaderships.Absence absence = leaderships.absence(id);
-            cursor.refuse(absence.code(), absence.message(), absence.leader(), absence.leaderEpoch());
+            PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(id);
+            cursor.refuse(notLeader.code(), notLeader.message(), notLeader.leader(), notLeader.leaderEpoch());
         } else if (!start.rack().isEmpty() && !partition.view().isLeader()) {
             openAtFollower(cursor, partition, start);
-        } else if (start.style() == ReadStart.Style.STREAM) {
-            ask(
+        } else if (start.style() == FetchStartPosition.Style.STREAM) {
+            validateOnLoop(
                     cursor,
                     partition,
-                    new ReadJudge.Place(start.offset(), start.clientLeaderEpoch(), start.lastReadEpoch()));
-        } else if (LastFetchedEpoch.isPlain(start, partition)) {
-            judgeOffset(cursor, partition, start);
+                    new FetchOffsetValidator.Position(
+                            start.offset(), start.clientLeaderEpoch(), start.lastReadEpoch()));
+        } else if (LastFetchedEpochCheck.isClearlyValid(start, partition)) {
+            validateOffset(cursor, partition, start);
         } else {
             cursor.when(
-                    offsets.find(LastFetchedEpoch.question(id, start)),
+                    offsets.find(LastFetchedEpochCheck.query(id, start)),
                     end -> epochEndFound(cursor, partition, start, end));
         }
         return cursor;
@@ -76,10 +77,11 @@ public final class PartitionReader {
      * The follower in the client's rack that should serve it instead of this leader; empty if there is none, or if this
      * broker does not lead the partition.
      */
-    public Optional<BrokerId> followerFor(PartitionId id, ReadStart start) {
+    public Optional<BrokerId> followerFor(PartitionId id, FetchStartPosition start) {
         return partitions
                 .find(id)
-                .flatMap(partition -> RackReads.followerFor(partition, partition.view(), start, leaderships));
+                .flatMap(
+                        partition -> FollowerFetchPolicy.followerFor(partition, partition.view(), start, leaderLookup));
     }
 
     /** The memory that the consumers of all protocols share. */
@@ -88,34 +90,35 @@ public final class PartitionReader {
     }
 
     /** Returns the batch source, for readers that have a dedicated thread and need no cursor. */
-    public ReadSource source() {
+    public FetchBatchSource source() {
         return source;
     }
 
-    private void openAtFollower(ReadCursor cursor, PartitionRuntime partition, ReadStart start) {
-        ReadView view = partition.view();
-        if (RackReads.admits(partition, view, start, leaderships)) {
+    private void openAtFollower(ReadCursor cursor, PartitionRuntime partition, FetchStartPosition start) {
+        ReplicaReadView view = partition.view();
+        if (FollowerFetchPolicy.admits(partition, view, start, leaderLookup)) {
             cursor.admitAtFollower(view.leaderEpoch());
         } else {
             cursor.sendToLeader();
         }
     }
 
-    private void epochEndFound(ReadCursor cursor, PartitionRuntime partition, ReadStart start, OffsetFinding finding) {
+    private void epochEndFound(
+            ReadCursor cursor, PartitionRuntime partition, FetchStartPosition start, OffsetLookupResult finding) {
         switch (finding) {
-            case OffsetFinding.Refused refused ->
+            case OffsetLookupResult.Refused refused ->
                 cursor.refuse(refused.code(), refused.message(), refused.leader(), refused.leaderEpoch());
-            case OffsetFinding.Found end -> {
-                if (end.offset() == OffsetFinding.NONE
+            case OffsetLookupResult.Found end -> {
+                if (end.offset() == OffsetLookupResult.NONE
                         || start.offset() < partition.view().logStartOffset()) {
                     cursor.refuse(
                             ErrorCode.OFFSET_OUT_OF_RANGE,
                             partition.name() + " has no offset " + start.offset() + " after epoch "
                                     + start.lastReadEpoch());
-                } else if (LastFetchedEpoch.diverges(start, end)) {
+                } else if (LastFetchedEpochCheck.diverges(start, end)) {
                     cursor.diverge(end);
                 } else {
-                    judgeOffset(cursor, partition, start);
+                    validateOffset(cursor, partition, start);
                 }
             }
         }
@@ -125,24 +128,27 @@ public final class PartitionReader {
      * Validates the offset. The common case bypasses the partition loop, because every fetch request opens its
      * partitions again.
      */
-    private void judgeOffset(ReadCursor cursor, PartitionRuntime partition, ReadStart start) {
-        ReadView view = partition.view();
-        boolean isPlain = view.isLeader()
+    private void validateOffset(ReadCursor cursor, PartitionRuntime partition, FetchStartPosition start) {
+        ReplicaReadView view = partition.view();
+        boolean isClearlyValid = view.isLeader()
                 && (start.clientLeaderEpoch() < 0 || start.clientLeaderEpoch() == view.leaderEpoch())
                 && start.offset() >= view.logStartOffset()
                 && start.offset() <= view.highWatermark();
-        if (isPlain) {
+        if (isClearlyValid) {
             cursor.admit(view.leaderEpoch());
         } else {
-            ask(cursor, partition, new ReadJudge.Place(start.offset(), start.clientLeaderEpoch(), -1));
+            validateOnLoop(
+                    cursor,
+                    partition,
+                    new FetchOffsetValidator.Position(start.offset(), start.clientLeaderEpoch(), -1));
         }
     }
 
-    private void ask(ReadCursor cursor, PartitionRuntime partition, ReadJudge.Place place) {
-        cursor.when(judge.judge(partition, place), verdict -> {
+    private void validateOnLoop(ReadCursor cursor, PartitionRuntime partition, FetchOffsetValidator.Position position) {
+        cursor.when(judge.validate(partition, position), verdict -> {
             switch (verdict) {
-                case FetchVerdict.Committed committed -> cursor.admit(committed.leaderEpoch());
-                case FetchVerdict.Refused refused -> cursor.refuse(refused);
+                case FetchDecision.Committed committed -> cursor.admit(committed.leaderEpoch());
+                case FetchDecision.Refused refused -> cursor.refuse(refused);
             }
         });
     }

@@ -1,14 +1,14 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.broker.log.CommittedRead;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReadView;
-import io.lograft.broker.service.Leaderships;
-import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FutureErrors;
@@ -22,23 +22,23 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One consumer's read position in one partition. The protocol front calls {@link #look}, then {@link #read} if there
+ * One consumer's read position in one partition. The protocol front calls {@link #poll}, then {@link #read} if there
  * are records, and then checks {@link #refusal}. No call waits. Instead, the cursor wakes the front when its offset is
- * validated, when a slow {@link ReadSource} has the batches, or, after {@link #watch}, when new records arrive.
+ * validated, when a slow {@link FetchBatchSource} has the batches, or, after {@link #watch}, when new records arrive.
  *
  * <p>Owned by: the loop that it was opened for.
  */
 public final class ReadCursor implements AutoCloseable {
     private static final long DISK_PAUSE_MS = 100;
-    private static final ReadView UNSEEN = new ReadView(false, -1, -1, -1);
+    private static final ReplicaReadView UNSEEN = new ReplicaReadView(false, -1, -1, -1);
 
     /** Null if this broker has no replica, and then the cursor is refused from the start. */
     private final PartitionRuntime partition;
 
-    private final ReadStart.Style style;
+    private final FetchStartPosition.Style style;
     private final Isolation isolation;
-    private final Leaderships leaderships;
-    private ReadSource source;
+    private final PartitionLeaderLookup leaderLookup;
+    private FetchBatchSource source;
     private final Executor loop;
     private final Runnable wake;
     private Phase phase = Phase.JUDGING;
@@ -50,13 +50,13 @@ public final class ReadCursor implements AutoCloseable {
 
     private boolean isAtLostObject;
     /** The replica's state at the last poll. */
-    private ReadView view = UNSEEN;
+    private ReplicaReadView view = UNSEEN;
 
     /** Collected during one read, which may span segments. */
     private AbortedBatches aborted = AbortedBatches.NONE;
 
-    private Optional<FetchVerdict.Refused> refusal = Optional.empty();
-    private Optional<OffsetFinding.Found> divergence = Optional.empty();
+    private Optional<FetchDecision.Refused> refusal = Optional.empty();
+    private Optional<OffsetLookupResult.Found> divergence = Optional.empty();
 
     private enum Phase {
         JUDGING,
@@ -78,37 +78,37 @@ public final class ReadCursor implements AutoCloseable {
 
     ReadCursor(
             PartitionRuntime partition,
-            ReadStart start,
-            Leaderships leaderships,
-            ReadSource source,
+            FetchStartPosition start,
+            PartitionLeaderLookup leaderLookup,
+            FetchBatchSource source,
             Executor loop,
             Runnable wake) {
         this.partition = partition;
         this.style = start.style();
         this.isolation = start.isolation();
         this.offset = start.offset();
-        this.leaderships = leaderships;
+        this.leaderLookup = leaderLookup;
         this.source = source;
         this.loop = loop;
         this.wake = wake;
     }
 
-    /** Says that the reader needs only the batch at its offset. See {@link ReadSource#scattered}. */
+    /** Says that the reader needs only the batch at its offset. See {@link FetchBatchSource#scattered}. */
     public void expectOneBatch() {
         source = source.scattered();
     }
 
     /** False until the offset is admitted or refused. */
-    public boolean isJudged() {
+    public boolean isValidated() {
         return phase != Phase.JUDGING;
     }
 
     /** Checks the replica's role and renews the bounds. True if there are records to {@link #read} now. */
-    public boolean look() {
+    public boolean poll() {
         if (phase == Phase.JUDGING || phase == Phase.ENDED) {
             return false;
         }
-        ReadView now = partition.view();
+        ReplicaReadView now = partition.view();
         if (!isStillServed(now)) {
             sendToLeader();
             return false;
@@ -117,10 +117,10 @@ public final class ReadCursor implements AutoCloseable {
         return phase == Phase.READING && isBehind();
     }
 
-    private boolean isStillServed(ReadView now) {
+    private boolean isStillServed(ReplicaReadView now) {
         return isAtFollower
-                ? now.role() == ReadView.Role.FOLLOWER && now.leaderEpoch() == admittedEpoch
-                : now.isLeader() && (style != ReadStart.Style.STREAM || now.leaderEpoch() == admittedEpoch);
+                ? now.role() == ReplicaReadView.Role.FOLLOWER && now.leaderEpoch() == admittedEpoch
+                : now.isLeader() && (style != FetchStartPosition.Style.STREAM || now.leaderEpoch() == admittedEpoch);
     }
 
     /** Returns true if the last poll showed unread records. */
@@ -145,24 +145,24 @@ public final class ReadCursor implements AutoCloseable {
         ReadLimit size = new ReadLimit(bytesMax, hardBytesMax);
         aborted = AbortedBatches.NONE;
         try {
-            LogRead read = style == ReadStart.Style.STREAM
+            LogReadResult read = style == FetchStartPosition.Style.STREAM
                     ? readSegment(offset, size, memory)
-                    : new RecordSearch(style == ReadStart.Style.REQUEST)
+                    : new EmptyBatchSkipper(style == FetchStartPosition.Style.REQUEST)
                             .read(from -> readSegment(from, size, memory), offset, limit());
-            if (isAtFollower && (read instanceof LogRead.OutOfRange || !isStillServed(partition.view()))) {
+            if (isAtFollower && (read instanceof LogReadResult.OutOfRange || !isStillServed(partition.view()))) {
                 // The leader may still have the offset. Also, a new leader may have caused a truncation since the poll.
                 sendToLeader();
                 return Batches.NONE;
             }
             switch (read) {
-                case LogRead.Batches batches -> {
+                case LogReadResult.Batches batches -> {
                     if (batches.sizeBytes() <= hardBytesMax) {
                         offset = batches.nextOffset();
                         return new Batches(batches.slices(), batches.sizeBytes(), aborted);
                     }
                 }
                 // Retention has overtaken the reader.
-                case LogRead.OutOfRange outside -> refuseBelow(outside.logStartOffset());
+                case LogReadResult.OutOfRange outside -> refuseBelow(outside.logStartOffset());
             }
         } catch (IOException failed) {
             partition.readFailed(failed);
@@ -175,9 +175,9 @@ public final class ReadCursor implements AutoCloseable {
         return Batches.NONE;
     }
 
-    private LogRead readSegment(long from, ReadLimit size, ReadCache.Loan memory) throws IOException {
+    private LogReadResult readSegment(long from, ReadLimit size, ReadCache.Loan memory) throws IOException {
         // A follower sends its readers to the leader for what it does not have itself.
-        ReadSource origin = isAtFollower ? source.local() : source;
+        FetchBatchSource origin = isAtFollower ? source.local() : source;
         Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
         if (preparation.isEmpty()) {
             Optional<CommittedRead> read = partition.log().isOnlyOnDisk(from)
@@ -189,11 +189,11 @@ public final class ReadCursor implements AutoCloseable {
         }
         phase = Phase.PREPARING;
         when(preparation.orElseGet(this::pauseForDisk).handle((done, failure) -> failure), this::prepared);
-        return new LogRead.Batches(List.of(), from, 0);
+        return new LogReadResult.Batches(List.of(), from, 0);
     }
 
     /** Reads on a disk thread. Returns empty while the disk does not respond. */
-    private Optional<CommittedRead> readDisk(ReadSource origin, long from, ReadLimit size, ReadCache.Loan memory)
+    private Optional<CommittedRead> readDisk(FetchBatchSource origin, long from, ReadLimit size, ReadCache.Loan memory)
             throws IOException {
         long end = limit();
         ReadCache.Loan branch = memory.branch();
@@ -213,7 +213,7 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     /** Reads from the source at this cursor's isolation level. Any thread. */
-    private CommittedRead readFrom(ReadSource origin, long from, ReadLimit size, long end, ReadCache.Loan memory)
+    private CommittedRead readFrom(FetchBatchSource origin, long from, ReadLimit size, long end, ReadCache.Loan memory)
             throws IOException {
         return isolation == Isolation.COMMITTED
                 ? origin.readCommitted(partition, from, size, end, memory)
@@ -226,7 +226,7 @@ public final class ReadCursor implements AutoCloseable {
         return over;
     }
 
-    private LogRead noteAborted(CommittedRead committed) {
+    private LogReadResult noteAborted(CommittedRead committed) {
         if (!committed.aborted().isEmpty()) {
             aborted = aborted.and(AbortedBatches.of(committed.aborted()));
         }
@@ -253,12 +253,12 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     /** Why nothing more can be read. */
-    public Optional<FetchVerdict.Refused> refusal() {
+    public Optional<FetchDecision.Refused> refusal() {
         return refusal;
     }
 
     /** The end of the last epoch that the log shares with a request's client, if that has read what the log lacks. */
-    public Optional<OffsetFinding.Found> divergence() {
+    public Optional<OffsetLookupResult.Found> divergence() {
         return divergence;
     }
 
@@ -312,7 +312,7 @@ public final class ReadCursor implements AutoCloseable {
 
     @Override
     public void close() {
-        if (style == ReadStart.Style.STREAM && partition != null) {
+        if (style == FetchStartPosition.Style.STREAM && partition != null) {
             leave();
         } else {
             end();
@@ -331,8 +331,8 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     /** Handles a future's result on the loop and wakes the front, unless the cursor has ended by then. */
-    <T> void when(CompletableFuture<T> answer, Consumer<T> step) {
-        answer.thenAccept(value -> loop.execute(() -> {
+    <T> void when(CompletableFuture<T> future, Consumer<T> step) {
+        future.thenAccept(value -> loop.execute(() -> {
             if (phase != Phase.ENDED) {
                 step.accept(value);
                 wake.run();
@@ -352,18 +352,18 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     void sendToLeader() {
-        Leaderships.Absence known = leaderships.absence(partition.id());
+        PartitionLeaderLookup.NotLeaderError known = leaderLookup.notLeaderError(partition.id());
         refuse(ErrorCode.NOT_LEADER, name() + " is not led here", known.leader(), known.leaderEpoch());
     }
 
-    void diverge(OffsetFinding.Found end) {
+    void diverge(OffsetLookupResult.Found end) {
         view = partition.view();
         divergence = Optional.of(end);
         close();
     }
 
     private void refuseBelow(long logStartOffset) {
-        refuse(new FetchVerdict.Refused(
+        refuse(new FetchDecision.Refused(
                 ErrorCode.OFFSET_OUT_OF_RANGE,
                 name() + ": offset " + offset + " is outside of " + logStartOffset + " to " + view.highWatermark(),
                 Optional.empty(),
@@ -378,10 +378,10 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     void refuse(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch) {
-        refuse(new FetchVerdict.Refused(code, message, leader, leaderEpoch, -1, -1, -1));
+        refuse(new FetchDecision.Refused(code, message, leader, leaderEpoch, -1, -1, -1));
     }
 
-    void refuse(FetchVerdict.Refused why) {
+    void refuse(FetchDecision.Refused why) {
         refusal = Optional.of(why);
         close();
     }

@@ -15,14 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of the scrub's steps, and when it gives a replica up. */
-final class ScrubCoreTest implements ScrubFacts {
+final class ScrubCoreTest implements ScrubReplicaView {
     private static final PartitionId FIRST = new PartitionId(new TopicId(1, 1), 0);
     private static final PartitionId SECOND = new PartitionId(new TopicId(1, 1), 1);
     private static final BrokerId PEER = new BrokerId(2);
     private static final long INTERVAL_MS = 1_000_000;
 
     private List<PartitionId> replicas = List.of(FIRST);
-    private Others others = new Others(List.of(PEER), List.of(PEER), 1);
+    private Peers others = new Peers(List.of(PEER), List.of(PEER), 1);
     private ScrubCore core = new ScrubCore(this, INTERVAL_MS, 0, ScrubProgress.NONE);
     private long nowMs = 1;
     private long startOffset;
@@ -44,7 +44,7 @@ final class ScrubCoreTest implements ScrubFacts {
     @Test
     void theOnlyCopyStaysAndIsRememberedWhileThePassContinues() {
         replicas = List.of(FIRST, SECOND);
-        others = new Others(List.of(), List.of(), 1);
+        others = new Peers(List.of(), List.of(), 1);
         next();
         core.damaged(7, 8);
         assertThat(next()).contains(new ScrubStep.Verify(SECOND, 0));
@@ -92,7 +92,7 @@ final class ScrubCoreTest implements ScrubFacts {
     void aPauseEndsWhenAPeerReturns() {
         pauseAtDamage();
 
-        others = new Others(List.of(PEER), List.of(), 1);
+        others = new Peers(List.of(PEER), List.of(), 1);
 
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
     }
@@ -109,7 +109,7 @@ final class ScrubCoreTest implements ScrubFacts {
     }
 
     private void pauseAtDamage() {
-        others = new Others(List.of(), List.of(), 1);
+        others = new Peers(List.of(), List.of(), 1);
         next();
         core.damaged(7, 8);
         assertThat(next()).isEmpty();
@@ -119,14 +119,14 @@ final class ScrubCoreTest implements ScrubFacts {
     @Test
     void aRefillWaitsUntilAPeerHasVerifiedItsWholeLog() {
         surveyHalf();
-        core.surveyed(PEER, 10, 20);
+        core.peerVerified(PEER, 10, 20);
         assertThat(next()).contains(new ScrubStep.Refill(FIRST, 7));
     }
 
     @Test
     void aPeerThatIsDamagedElsewhereAllowsNoRefill() {
         surveyHalf();
-        core.surveyFailed(PEER);
+        core.peerVerificationFailed(PEER);
         assertThat(next()).isEmpty();
         nowMs += 10_000;
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
@@ -135,16 +135,16 @@ final class ScrubCoreTest implements ScrubFacts {
     @Test
     void aPeerThatHasLeftTheIsrAllowsNoRefill() {
         surveyHalf();
-        core.surveyed(PEER, 10, 10);
-        others = new Others(List.of(PEER), List.of(), 1);
+        core.peerVerified(PEER, 10, 10);
+        others = new Peers(List.of(PEER), List.of(), 1);
         assertThat(next()).isEmpty();
     }
 
     @Test
     void noRefillTakesTheIsrBelowItsMinimum() {
         surveyHalf();
-        core.surveyed(PEER, 10, 10);
-        others = new Others(List.of(PEER), List.of(PEER), 2);
+        core.peerVerified(PEER, 10, 10);
+        others = new Peers(List.of(PEER), List.of(PEER), 2);
         assertThat(next()).isEmpty();
     }
 
@@ -160,7 +160,8 @@ final class ScrubCoreTest implements ScrubFacts {
     void onlyThePeerThatWasAskedCanCompleteItsVerification() {
         surveyHalf();
 
-        assertThatThrownBy(() -> core.surveyed(new BrokerId(3), 10, 10)).isInstanceOf(BrokenInvariantException.class);
+        assertThatThrownBy(() -> core.peerVerified(new BrokerId(3), 10, 10))
+                .isInstanceOf(BrokenInvariantException.class);
         assertThatThrownBy(() -> core.verified(10, 10)).isInstanceOf(BrokenInvariantException.class);
     }
 
@@ -170,9 +171,9 @@ final class ScrubCoreTest implements ScrubFacts {
         assertThat(next()).contains(new ScrubStep.Patch(FIRST, 7, PEER));
         assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
         assertThat(core.damaged(7, 8)).isFalse();
-        assertThat(next()).contains(new ScrubStep.Survey(FIRST, 0, PEER));
-        core.surveyed(PEER, 5, 10);
-        assertThat(next()).contains(new ScrubStep.Survey(FIRST, 5, PEER));
+        assertThat(next()).contains(new ScrubStep.VerifyPeer(FIRST, 0, PEER));
+        core.peerVerified(PEER, 5, 10);
+        assertThat(next()).contains(new ScrubStep.VerifyPeer(FIRST, 5, PEER));
     }
 
     private Optional<ScrubStep> next() {
@@ -198,7 +199,7 @@ final class ScrubCoreTest implements ScrubFacts {
     }
 
     @Override
-    public Optional<Others> others(PartitionId id) {
+    public Optional<Peers> others(PartitionId id) {
         return replicas.contains(id) ? Optional.of(others) : Optional.empty();
     }
 }

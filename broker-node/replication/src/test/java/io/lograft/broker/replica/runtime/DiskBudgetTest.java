@@ -47,10 +47,10 @@ final class DiskBudgetTest {
         DiskBudget diskBudget = new DiskBudget();
         assertThat(diskBudget.measured(1_010, 20_000)).isFalse();
         assertThat(diskBudget.take(11)).isFalse();
-        assertThat(diskBudget.isShort()).isTrue();
+        assertThat(diskBudget.isFull()).isTrue();
         assertThat(diskBudget.take(1)).as("whatever its size").isFalse();
         assertThat(diskBudget.measured(1_010, 20_000)).as("this is news").isTrue();
-        assertThat(diskBudget.isShort()).as("so little is not room again").isTrue();
+        assertThat(diskBudget.isFull()).as("so little is not room again").isTrue();
         assertThat(diskBudget.measured(1_300, 20_000)).isTrue();
         assertThat(diskBudget.take(11)).isTrue();
     }

@@ -5,7 +5,7 @@ import io.lograft.model.PartitionId;
 import java.util.function.Consumer;
 
 /** There is no controller: proposals get no answer. Tells why a replica stops for good. */
-public record UnansweredProposals(Consumer<String> failures) implements ClusterProposals {
+public record UnansweredProposals(Consumer<String> failures) implements ReplicaControllerPort {
 
     /** Where no replica is to stop for good. */
     public static UnansweredProposals noneFails() {
@@ -18,7 +18,7 @@ public record UnansweredProposals(Consumer<String> failures) implements ClusterP
     public void proposeIsr(PartitionId partition, ReplicaEffect.ProposeIsr proposal) {}
 
     @Override
-    public void requestHandOver(PartitionId partition, ReplicaEffect.RequestHandOver request) {}
+    public void requestLeadershipTransfer(PartitionId partition, ReplicaEffect.RequestLeadershipTransfer request) {}
 
     @Override
     public void replicaFailed(PartitionId partition, String reason) {

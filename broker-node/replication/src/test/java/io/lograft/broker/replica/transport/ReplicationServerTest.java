@@ -51,8 +51,8 @@ final class ReplicationServerTest {
     @Test
     void aLargeBatchHasAMessageToItself() {
         FakeCall<ReplicateResponse> call = new FakeCall<>();
-        FollowerStream stream =
-                new FollowerStream(1, new BrokerId(2), 5, io.lograft.broker.replica.StreamKind.IN_SYNC, call);
+        ReplicationStreamToFollower stream = new ReplicationStreamToFollower(
+                1, new BrokerId(2), 5, io.lograft.broker.replica.ReplicationStreamKind.IN_SYNC, call);
         for (int bytes : new int[] {1_000, 2_000, 2 << 20, 3_000, 15 << 20}) {
             stream.add(ReplicaAppend.newBuilder()
                     .setRecords(ByteString.copyFrom(new byte[bytes]))
@@ -74,7 +74,7 @@ final class ReplicationServerTest {
                         .setKind(StreamKind.STREAM_KIND_IN_SYNC))
                 .build());
         assertThat(call.sent).hasSize(1);
-        FollowerStream open = server.stream(1).orElseThrow();
+        ReplicationStreamToFollower open = server.stream(1).orElseThrow();
         var unused = call.done.whenComplete((nothing, refused) -> {
             open.add(Following.getDefaultInstance());
             open.flush();

@@ -1,7 +1,7 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.broker.log.CommittedRead;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The local log, as if it had to be fetched first: nothing can be read until the test says so. */
-public final class SlowSource implements ReadSource {
+public final class SlowSource implements FetchBatchSource {
     private final CompletableFuture<Void> arrival = new CompletableFuture<>();
     private int preparations;
 
@@ -25,7 +25,7 @@ public final class SlowSource implements ReadSource {
     }
 
     @Override
-    public LogRead read(PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+    public LogReadResult read(PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {
         return LOCAL.read(partition, offset, limit, end, memory);
     }

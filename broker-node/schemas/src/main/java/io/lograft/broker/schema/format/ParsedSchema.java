@@ -28,12 +28,12 @@ public abstract class ParsedSchema {
      * A digest that is equal for two schemas of one format if they mean the same, however they are written. It may
      * change with a release, so it must not be stored. Compare the lists of references beside it.
      */
-    public abstract String meaning();
+    public abstract String fingerprint();
 
     /** Returns the text to store and serve. That is the submitted text, unless clients need an equivalent form. */
     public abstract String text();
 
-    /** How much text this object stands for, without its {@link SharedImports}. */
+    /** How much text this object stands for, without its {@link SchemaImportCache}. */
     public int ownChars() {
         return text().length();
     }
@@ -56,14 +56,14 @@ public abstract class ParsedSchema {
     public abstract void check(SchemaEnvelope envelope) throws IOException;
 
     /**
-     * Encodes JSON, as {@link PayloadSchema} writes it, to what follows the schema's id in a record.
+     * Encodes JSON, as {@link PayloadJsonRenderer} writes it, to what follows the schema's id in a record.
      *
      * @param typeName the full name of a Protobuf message; empty for the first
      */
     public abstract byte[] payloadOf(String json, String typeName) throws IOException;
 
     /** Returns the issues that this schema has in reading records of {@code writer}, which has the same format. */
-    protected abstract Findings reading(ParsedSchema writer, Comparison comparison);
+    protected abstract SchemaCompatibilityIssues checkCanRead(ParsedSchema writer, SchemaComparisonContext comparison);
 
     public static String digest(String canonical) {
         try {

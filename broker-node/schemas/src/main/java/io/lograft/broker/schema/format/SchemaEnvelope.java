@@ -37,7 +37,7 @@ public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, 
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     /** Splits a key or value into schema id and payload. Returns empty if it has no schema id. */
-    public static Optional<SchemaEnvelope> of(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
+    public static Optional<SchemaEnvelope> of(KeyOrValue part, ByteBuffer bytes, List<RecordHeader> headers) {
         for (int index = headers.size() - 1; index >= 0; index--) {
             RecordHeader header = headers.get(index);
             if (header.key().equals(part.header()) && header.value() != null) {

@@ -15,7 +15,7 @@ public final class SchemaLimits {
 
     private SchemaLimits() {}
 
-    public static void check(SchemaFormat format, String text, List<SchemaSource> references)
+    public static void check(SchemaFormat format, String text, List<NamedSchemaText> references)
             throws InvalidSchemaException {
         checkSize(text);
         if (references.size() > REFERENCES_MAX) {

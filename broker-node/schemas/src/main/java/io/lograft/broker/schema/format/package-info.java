@@ -3,7 +3,7 @@
  * validation.
  *
  * <p>Start at {@link io.lograft.broker.schema.format.ParsedSchema}, which each format implements in its package.
- * {@link io.lograft.broker.schema.format.Verdict} compares two schemas.
+ * {@link io.lograft.broker.schema.format.SchemaCompatibilityResult} compares two schemas.
  * {@link io.lograft.broker.schema.format.SchemaEnvelope} finds the schema's id in a record.
  *
  * <p>The package is pure: it uses no thread, clock, file or socket, so no schema makes it fetch a URL. Schemas and

@@ -2,19 +2,19 @@ package io.lograft.broker.schema.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.schema.registry.ConfigChange;
-import io.lograft.broker.schema.registry.Registration;
-import io.lograft.broker.schema.registry.RegistryException;
-import io.lograft.broker.schema.registry.RegistryFault;
 import io.lograft.broker.schema.registry.SchemaDeletion;
-import io.lograft.broker.schema.registry.SchemaSearch.Sight;
+import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
+import io.lograft.broker.schema.registry.SubjectAndVersion;
+import io.lograft.broker.schema.registry.SubjectConfigChange;
 import io.lograft.broker.schema.registry.SubjectName;
-import io.lograft.broker.schema.registry.VersionName;
-import io.lograft.broker.schema.service.RecordGuards;
-import io.lograft.broker.schema.service.RegistryChanges;
-import io.lograft.broker.schema.service.RegistryReads;
-import io.lograft.broker.schema.store.BlockingCalls;
-import io.lograft.broker.transport.Callers;
+import io.lograft.broker.schema.service.SchemaInUseGuard;
+import io.lograft.broker.schema.service.SchemaRegistryReadService;
+import io.lograft.broker.schema.service.SchemaRegistryWriteService;
+import io.lograft.broker.schema.store.BlockingGrpcCallRunner;
+import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaTransfer;
 import io.lograft.model.SchemaVersion;
@@ -43,12 +43,16 @@ import java.util.function.Function;
 
 /** Serves the schema registry over gRPC. Safe for use by several threads. */
 public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplBase {
-    private final RegistryReads reads;
-    private final RegistryChanges changes;
-    private final RecordGuards guards;
-    private final BlockingCalls calls;
+    private final SchemaRegistryReadService reads;
+    private final SchemaRegistryWriteService changes;
+    private final SchemaInUseGuard guards;
+    private final BlockingGrpcCallRunner calls;
 
-    public SchemaServiceApi(RegistryReads reads, RegistryChanges changes, RecordGuards guards, BlockingCalls calls) {
+    public SchemaServiceApi(
+            SchemaRegistryReadService reads,
+            SchemaRegistryWriteService changes,
+            SchemaInUseGuard guards,
+            BlockingGrpcCallRunner calls) {
         this.reads = reads;
         this.changes = changes;
         this.guards = guards;
@@ -57,8 +61,8 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
 
     @Override
     public void registerSchema(RegisterSchemaRequest request, StreamObserver<RegisterSchemaResponse> client) {
-        Registration registration =
-                new Registration(SubjectName.parse(request.getSubject()), WireSchemas.definition(request.getContent()));
+        SchemaRegistration registration = new SchemaRegistration(
+                SubjectName.parse(request.getSubject()), WireSchemas.definition(request.getContent()));
         serve(
                 client,
                 caller -> RegisterSchemaResponse.newBuilder()
@@ -83,20 +87,22 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
             case VERSION ->
                 reads.version(
                         caller,
-                        new VersionName(subject, request.getVersion()),
-                        request.getVersion() == SchemaVersion.LATEST ? Sight.LIVE : Sight.WITH_DELETED);
-            case CONTENT -> reads.lookUp(caller, subject, WireSchemas.definition(request.getContent()), Sight.LIVE);
-            case BY_NOT_SET -> throw RegistryFault.BAD_REQUEST.because("give an id, a GUID, a version or a content");
+                        new SubjectAndVersion(subject, request.getVersion()),
+                        request.getVersion() == SchemaVersion.LATEST ? VersionFilter.LIVE : VersionFilter.WITH_DELETED);
+            case CONTENT ->
+                reads.lookUp(caller, subject, WireSchemas.definition(request.getContent()), VersionFilter.LIVE);
+            case BY_NOT_SET ->
+                throw SchemaRegistryErrorCode.BAD_REQUEST.because("give an id, a GUID, a version or a content");
         };
     }
 
     @Override
     public void listSchemas(ListSchemasRequest request, StreamObserver<ListSchemasResponse> client) {
-        Sight sight = request.getWithDeleted() ? Sight.WITH_DELETED : Sight.LIVE;
+        VersionFilter versionFilter = request.getWithDeleted() ? VersionFilter.WITH_DELETED : VersionFilter.LIVE;
         serve(client, caller -> {
             List<SchemaVersion> versions = request.getSubject().isEmpty()
-                    ? reads.latestOfEach(caller, sight)
-                    : reads.versions(caller, SubjectName.parse(request.getSubject()), sight);
+                    ? reads.latestOfEach(caller, versionFilter)
+                    : reads.versions(caller, SubjectName.parse(request.getSubject()), versionFilter);
             return ListSchemasResponse.newBuilder()
                     .addAllVersions(
                             versions.stream().map(SchemaServiceApi::outline).toList())
@@ -112,15 +118,16 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
 
     @Override
     public void checkSchema(CheckSchemaRequest request, StreamObserver<CheckSchemaResponse> client) {
-        VersionName against = new VersionName(SubjectName.parse(request.getSubject()), request.getVersion());
+        SubjectAndVersion against =
+                new SubjectAndVersion(SubjectName.parse(request.getSubject()), request.getVersion());
         serve(client, caller -> {
             SchemaDefinition definition = WireSchemas.definition(request.getContent());
-            RecordGuards.TopicVerdict found = request.getTopic().isEmpty()
-                    ? new RecordGuards.TopicVerdict(reads.check(caller, against, definition), 0)
+            SchemaInUseGuard.TopicCheckResult found = request.getTopic().isEmpty()
+                    ? new SchemaInUseGuard.TopicCheckResult(reads.check(caller, against, definition), 0)
                     : guards.checkAgainstTopic(caller, against.subject(), definition, request.getTopic());
             return CheckSchemaResponse.newBuilder()
-                    .addAllReasons(found.verdict().refusals())
-                    .addAllWarnings(found.verdict().warnings())
+                    .addAllReasons(found.compatibility().refusals())
+                    .addAllWarnings(found.compatibility().warnings())
                     .setUnreadCount(found.unreadCount())
                     .build();
         });
@@ -130,7 +137,8 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
     public void describeSchemaConfig(
             DescribeSchemaConfigRequest request, StreamObserver<DescribeSchemaConfigResponse> client) {
         serve(client, caller -> {
-            RegistryReads.Settings settings = reads.settings(caller, SubjectName.parse(request.getSubject()));
+            SchemaRegistryReadService.Settings settings =
+                    reads.settings(caller, SubjectName.parse(request.getSubject()));
             return DescribeSchemaConfigResponse.newBuilder()
                     .putAllOwn(settings.own())
                     .putAllEffective(settings.effective())
@@ -144,7 +152,7 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
         serve(client, caller -> {
             var unused = changes.configure(
                     caller,
-                    new ConfigChange(
+                    new SubjectConfigChange(
                             SubjectName.parse(config.getSubject()), config.getSettingsMap(), request.getForce()));
             return AlterSchemaConfigResponse.getDefaultInstance();
         });
@@ -158,14 +166,14 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
                 request.getPermanent(),
                 request.getForce());
         serve(client, caller -> {
-            DeleteSchemaResponse.Builder answer = DeleteSchemaResponse.newBuilder();
+            DeleteSchemaResponse.Builder response = DeleteSchemaResponse.newBuilder();
             try {
-                return answer.addAllVersions(changes.delete(caller, deletion)).build();
-            } catch (RegistryException refused) {
+                return response.addAllVersions(changes.delete(caller, deletion)).build();
+            } catch (SchemaRegistryException refused) {
                 if (!request.getMayContinue() || refused.unreadCount() == 0) {
                     throw refused;
                 }
-                return answer.setUnreadCount(refused.unreadCount()).build();
+                return response.setUnreadCount(refused.unreadCount()).build();
             }
         });
     }
@@ -174,7 +182,7 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
     public void importSchemas(ImportSchemasRequest request, StreamObserver<ImportSchemasResponse> client) {
         serve(client, caller -> {
             if (request.getSerializedSize() > SchemaTransfer.BYTES_MAX) {
-                throw RegistryFault.TOO_LARGE.because(
+                throw SchemaRegistryErrorCode.TOO_LARGE.because(
                         "one call imports " + SchemaTransfer.BYTES_MAX + " bytes at most");
             }
             SchemaTransfer.Outcome outcome = changes.importAll(caller, WireSchemas.transfer(request));
@@ -186,7 +194,7 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
     }
 
     private <R> void serve(StreamObserver<R> client, Function<Caller, R> work) {
-        Caller caller = Callers.current().orElseThrow();
+        Caller caller = GrpcCallerContext.current().orElseThrow();
         calls.serve(client, () -> work.apply(caller));
     }
 }

@@ -15,14 +15,15 @@ public record SchemaIdJump(int floor) {
     private static final int STEP = 10_000;
 
     /** {@code jumpCount} is 1, plus one for each other cluster that may have continued the same copy. */
-    public static SchemaIdJump after(RegistryImage copy, int jumpCount) {
+    public static SchemaIdJump after(SchemaRegistryImage copy, int jumpCount) {
         long reached = copy.idOwners().stream().mapToInt(copy::highestId).max().orElse(0);
         return new SchemaIdJump(Math.clamp((reached / STEP + 2L * jumpCount) * STEP, 0, Integer.MAX_VALUE - STEP));
     }
 
     /** Decides the jump. Idempotent. */
-    public RegistryDecision<SchemaTransfer.Outcome> decide(RegistryImage image) {
-        RegistryRecord skipped = new RegistryRecord.HighestId(new SchemaId(RegistryImage.ALL_CONTEXTS, floor));
-        return new RegistryMerge(List.of(skipped)).decide(image);
+    public SchemaRegistryWriteResult<SchemaTransfer.Outcome> decide(SchemaRegistryImage image) {
+        SchemaRegistryRecord skipped =
+                new SchemaRegistryRecord.HighestId(new SchemaId(SchemaRegistryImage.ALL_CONTEXTS, floor));
+        return new SchemaRegistryMerge(List.of(skipped)).decide(image);
     }
 }

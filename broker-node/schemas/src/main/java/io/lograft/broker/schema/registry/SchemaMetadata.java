@@ -61,22 +61,24 @@ public final class SchemaMetadata {
     }
 
     /** Compares two metadata or two sets of rules as clients understand them. {@link #VERSION} does not count. */
-    static boolean meanTheSame(String one, String other) {
-        return one.equals(other) || meaning("", parse("metadata", one)).equals(meaning("", parse("metadata", other)));
+    static boolean areEquivalent(String one, String other) {
+        return one.equals(other)
+                || canonical("", parse("metadata", one)).equals(canonical("", parse("metadata", other)));
     }
 
     /** Scalars are strings, lists of scalars are sets, and what is empty or has its default is left out. */
-    private static Object meaning(String key, JsonElement value) {
+    private static Object canonical(String key, JsonElement value) {
         if (value instanceof JsonArray array) {
-            List<Object> elements =
-                    array.asList().stream().map(element -> meaning("", element)).toList();
+            List<Object> elements = array.asList().stream()
+                    .map(element -> canonical("", element))
+                    .toList();
             return elements.stream().allMatch(String.class::isInstance) ? Set.copyOf(elements) : elements;
         }
         if (!(value instanceof JsonObject object)) {
             return value.isJsonNull() ? "" : value.getAsString();
         }
         Map<String, Object> members = new HashMap<>();
-        object.asMap().forEach((name, member) -> members.put(name, meaning(name, member)));
+        object.asMap().forEach((name, member) -> members.put(name, canonical(name, member)));
         members.values().removeAll(List.of(Set.of(), Map.of()));
         members.remove(VERSION);
         if (!MAPS.contains(key)) {
@@ -98,7 +100,7 @@ public final class SchemaMetadata {
 
     private static String normalized(String field, String json) {
         if (json.length() > CHARS_MAX) {
-            throw RegistryFault.TOO_LARGE.because(field + " may have " + CHARS_MAX + " characters");
+            throw SchemaRegistryErrorCode.TOO_LARGE.because(field + " may have " + CHARS_MAX + " characters");
         }
         return json.isEmpty() ? "" : sorted(parse(field, json)).toString();
     }
@@ -124,7 +126,7 @@ public final class SchemaMetadata {
                     ? new JsonObject()
                     : JsonParser.parseString(json).getAsJsonObject();
         } catch (JsonParseException | IllegalStateException malformed) {
-            throw RegistryFault.INVALID_SCHEMA.because(field + " is not a JSON object");
+            throw SchemaRegistryErrorCode.INVALID_SCHEMA.because(field + " is not a JSON object");
         }
     }
 }

@@ -63,16 +63,16 @@ public record SubjectName(String context, String name) implements Comparable<Sub
     /** Throws unless something may be stored under this name. */
     void checkStorable() {
         if (original().toString().getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
-            throw RegistryFault.INVALID_SUBJECT.because("a subject may have " + BYTES_MAX + " bytes");
+            throw SchemaRegistryErrorCode.INVALID_SUBJECT.because("a subject may have " + BYTES_MAX + " bytes");
         }
         if (!CONTEXT.matcher(context).matches()) {
-            throw RegistryFault.INVALID_SUBJECT.because(
+            throw SchemaRegistryErrorCode.INVALID_SUBJECT.because(
                     "a context is a dot, followed by letters, digits, dots, dashes and underscores");
         }
         boolean isPrintable = name.codePoints()
                 .noneMatch(point -> Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE);
         if (!isPrintable || name.equals("*") || name.startsWith(":.")) {
-            throw RegistryFault.INVALID_SUBJECT.because(
+            throw SchemaRegistryErrorCode.INVALID_SUBJECT.because(
                     "a subject must not be *, name two contexts, or have control characters");
         }
     }
@@ -81,10 +81,11 @@ public record SubjectName(String context, String name) implements Comparable<Sub
     void checkSubject() {
         checkStorable();
         if (isContext()) {
-            throw RegistryFault.INVALID_SUBJECT.because("the subject's name is empty");
+            throw SchemaRegistryErrorCode.INVALID_SUBJECT.because("the subject's name is empty");
         }
         if (context.equals(GLOBAL.context)) {
-            throw RegistryFault.INVALID_SUBJECT.because(GLOBAL.title() + " has only settings, and no subjects");
+            throw SchemaRegistryErrorCode.INVALID_SUBJECT.because(
+                    GLOBAL.title() + " has only settings, and no subjects");
         }
     }
 

@@ -32,7 +32,7 @@ public record SubjectSettings(Map<String, String> values) {
         IMPORT
     }
 
-    public static SubjectSettings of(RegistryImage image, SubjectName subject) {
+    public static SubjectSettings of(SchemaRegistryImage image, SubjectName subject) {
         Map<String, String> values = new TreeMap<>(DEFAULTS);
         values.putAll(image.settingsOf(SubjectName.GLOBAL));
         values.putAll(image.settingsOf(subject.wholeContext()));
@@ -41,7 +41,7 @@ public record SubjectSettings(Map<String, String> values) {
     }
 
     /** The subject that requests for this name mean. An alias of an alias is not followed. */
-    public static SubjectName behindAlias(RegistryImage image, SubjectName subject) {
+    public static SubjectName resolveAlias(SchemaRegistryImage image, SubjectName subject) {
         String alias = image.settingsOf(subject).get(ALIAS);
         return alias == null ? subject : SubjectName.parse(alias, subject.context());
     }
@@ -65,7 +65,7 @@ public record SubjectSettings(Map<String, String> values) {
 
     void checkWritable(SubjectName subject) {
         if (mode() == Mode.READONLY) {
-            throw RegistryFault.NOT_PERMITTED.because(
+            throw SchemaRegistryErrorCode.NOT_PERMITTED.because(
                     subject.title() + " is in mode READONLY; set its mode, or the one that it inherits, to READWRITE");
         }
     }

@@ -3,16 +3,16 @@ package io.lograft.broker.schema.rest;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.lograft.broker.schema.format.Verdict;
-import io.lograft.broker.schema.registry.Registration;
-import io.lograft.broker.schema.registry.RegistryException;
-import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.registry.SchemaDeletion;
 import io.lograft.broker.schema.registry.SchemaMetadata;
-import io.lograft.broker.schema.registry.SchemaSearch.Sight;
-import io.lograft.broker.schema.registry.VersionName;
-import io.lograft.broker.schema.service.RegistryChanges;
-import io.lograft.broker.schema.service.RegistryReads;
+import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
+import io.lograft.broker.schema.registry.SubjectAndVersion;
+import io.lograft.broker.schema.service.SchemaRegistryReadService;
+import io.lograft.broker.schema.service.SchemaRegistryWriteService;
 import io.lograft.model.SchemaVersion;
 import java.util.List;
 import java.util.Optional;
@@ -22,15 +22,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Handles the schema registry's REST paths under {@code /subjects} and {@code /compatibility}. */
-record SubjectRoutes(RegistryReads reads, RegistryChanges changes) {
-    void addTo(RestRoutes routes) {
+record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService changes) {
+    void addTo(SchemaRegistryRouter routes) {
         routes.add("GET", "subjects", this::subjects);
         routes.add("POST", "subjects/*", this::lookUp);
         routes.add("DELETE", "subjects/*", this::deleteSubject);
         routes.add("GET", "subjects/*/metadata", this::byMetadata);
         routes.add("GET", "subjects/*/versions", this::versions);
         routes.add("POST", "subjects/*/versions", this::register);
-        routes.add("GET", "subjects/*/versions/*", call -> RestJson.json(version(call)));
+        routes.add("GET", "subjects/*/versions/*", call -> SchemaRegistryJsonCodec.json(version(call)));
         routes.add("DELETE", "subjects/*/versions/*", this::deleteVersion);
         routes.add(
                 "GET",
@@ -38,108 +38,117 @@ record SubjectRoutes(RegistryReads reads, RegistryChanges changes) {
                 call -> version(call).definition().text());
         routes.add("GET", "subjects/*/versions/*/referencedby", this::referrers);
         routes.add(
-                "POST", "compatibility/subjects/*/versions", call -> check(call, new VersionName(call.subject(), 0)));
+                "POST",
+                "compatibility/subjects/*/versions",
+                call -> check(call, new SubjectAndVersion(call.subject(), 0)));
         routes.add("POST", "compatibility/subjects/*/versions/*", call -> check(call, call.version()));
     }
 
-    private JsonArray subjects(RestCall call) {
-        Set<String> live = call.sight() == Sight.ONLY_DELETED
-                ? subjectsOf(call, Sight.LIVE).collect(Collectors.toSet())
+    private JsonArray subjects(SchemaRegistryRestRequest call) {
+        Set<String> live = call.versionFilter() == VersionFilter.ONLY_DELETED
+                ? subjectsOf(call, VersionFilter.LIVE).collect(Collectors.toSet())
                 : Set.of();
         return call.page(
-                subjectsOf(call, call.sight()).filter(call.subjectFilter()).filter(name -> !live.contains(name)),
+                subjectsOf(call, call.versionFilter())
+                        .filter(call.subjectFilter())
+                        .filter(name -> !live.contains(name)),
                 JsonPrimitive::new);
     }
 
-    private Stream<String> subjectsOf(RestCall call, Sight sight) {
-        return reads.latestOfEach(call.caller(), sight).stream().map(SchemaVersion::subject);
+    private Stream<String> subjectsOf(SchemaRegistryRestRequest call, VersionFilter versionFilter) {
+        return reads.latestOfEach(call.caller(), versionFilter).stream().map(SchemaVersion::subject);
     }
 
-    private JsonArray versions(RestCall call) {
+    private JsonArray versions(SchemaRegistryRestRequest call) {
         return call.page(
-                reads.versions(call.caller(), call.subject(), call.sight()).stream(),
+                reads.versions(call.caller(), call.subject(), call.versionFilter()).stream(),
                 version -> new JsonPrimitive(version.version()));
     }
 
-    private SchemaVersion version(RestCall call) {
-        VersionName name = call.version();
-        Sight sight = call.is("deleted") ? Sight.WITH_DELETED : Sight.LIVE;
-        return reads.inForm(reads.version(call.caller(), name, sight), call.text("format"));
+    private SchemaVersion version(SchemaRegistryRestRequest call) {
+        SubjectAndVersion name = call.version();
+        VersionFilter versionFilter = call.is("deleted") ? VersionFilter.WITH_DELETED : VersionFilter.LIVE;
+        return reads.inForm(reads.version(call.caller(), name, versionFilter), call.text("format"));
     }
 
-    private JsonArray referrers(RestCall call) {
+    private JsonArray referrers(SchemaRegistryRestRequest call) {
         return call.page(reads.referrers(call.caller(), call.version()).stream(), JsonPrimitive::new);
     }
 
     /** Clients send 0 or -1 for an id that they do not have. */
-    private JsonObject register(RestCall call) {
+    private JsonObject register(SchemaRegistryRestRequest call) {
         JsonObject body = call.json();
-        RestJson.refuseTagChanges(body);
-        SchemaVersion asked = RestJson.version(body);
-        Registration registration = new Registration(
+        SchemaRegistryJsonCodec.refuseTagChanges(body);
+        SchemaVersion requested = SchemaRegistryJsonCodec.version(body);
+        SchemaRegistration registration = new SchemaRegistration(
                 call.subject(),
-                asked.definition(),
-                Math.max(0, asked.id()),
-                asked.version() == SchemaVersion.LATEST ? SchemaVersion.LATEST : Math.max(0, asked.version()));
-        return answer(call, changes.register(call.caller(), registration));
+                requested.definition(),
+                Math.max(0, requested.id()),
+                requested.version() == SchemaVersion.LATEST ? SchemaVersion.LATEST : Math.max(0, requested.version()));
+        return responseOf(call, changes.register(call.caller(), registration));
     }
 
-    private JsonObject lookUp(RestCall call) {
-        return answer(
-                call, reads.lookUp(call.caller(), call.subject(), RestJson.definition(call.json()), call.sight()));
+    private JsonObject lookUp(SchemaRegistryRestRequest call) {
+        return responseOf(
+                call,
+                reads.lookUp(
+                        call.caller(),
+                        call.subject(),
+                        SchemaRegistryJsonCodec.definition(call.json()),
+                        call.versionFilter()));
     }
 
-    private JsonObject byMetadata(RestCall call) {
+    private JsonObject byMetadata(SchemaRegistryRestRequest call) {
         List<String> keys = call.texts("key");
         List<String> values = call.texts("value");
         if (keys.size() != values.size()) {
-            throw RegistryFault.BAD_REQUEST.because("each parameter key needs a parameter value");
+            throw SchemaRegistryErrorCode.BAD_REQUEST.because("each parameter key needs a parameter value");
         }
-        return reads.versions(call.caller(), call.subject(), call.sight()).reversed().stream()
+        return reads.versions(call.caller(), call.subject(), call.versionFilter()).reversed().stream()
                 .filter(version -> IntStream.range(0, keys.size())
                         .allMatch(i -> SchemaMetadata.property(version.definition(), keys.get(i))
                                 .equals(Optional.of(values.get(i)))))
                 .findFirst()
-                .map(version -> answer(call, version))
-                .orElseThrow(() -> RegistryFault.NO_SCHEMA.because(
+                .map(version -> responseOf(call, version))
+                .orElseThrow(() -> SchemaRegistryErrorCode.NO_SCHEMA.because(
                         call.subject().title() + " has no version with these properties"));
     }
 
-    private JsonObject answer(RestCall call, SchemaVersion version) {
-        return RestJson.json(reads.inForm(version, call.text("format")));
+    private JsonObject responseOf(SchemaRegistryRestRequest call, SchemaVersion version) {
+        return SchemaRegistryJsonCodec.json(reads.inForm(version, call.text("format")));
     }
 
-    private JsonArray deleteSubject(RestCall call) {
+    private JsonArray deleteSubject(SchemaRegistryRestRequest call) {
         return call.page(delete(call, SchemaDeletion.WHOLE_SUBJECT).stream(), JsonPrimitive::new);
     }
 
-    private Integer deleteVersion(RestCall call) {
+    private Integer deleteVersion(SchemaRegistryRestRequest call) {
         return delete(call, call.version().number()).getFirst();
     }
 
-    private List<Integer> delete(RestCall call, int version) {
+    private List<Integer> delete(SchemaRegistryRestRequest call, int version) {
         return changes.delete(
                 call.caller(), new SchemaDeletion(call.subject(), version, call.is("permanent"), call.is("force")));
     }
 
-    private JsonObject check(RestCall call, VersionName against) {
-        Verdict verdict;
+    private JsonObject check(SchemaRegistryRestRequest call, SubjectAndVersion against) {
+        SchemaCompatibilityResult compatibility;
         try {
-            verdict = reads.check(call.caller(), against, RestJson.definition(call.json()));
-        } catch (RegistryException refused) {
-            if (refused.fault() != RegistryFault.INVALID_SCHEMA || !call.is("verbose")) {
+            compatibility = reads.check(call.caller(), against, SchemaRegistryJsonCodec.definition(call.json()));
+        } catch (SchemaRegistryException refused) {
+            if (refused.fault() != SchemaRegistryErrorCode.INVALID_SCHEMA || !call.is("verbose")) {
                 throw refused;
             }
-            verdict = new Verdict(List.of(refused.getMessage()), List.of());
+            compatibility = new SchemaCompatibilityResult(List.of(refused.getMessage()), List.of());
         }
-        JsonObject answer = new JsonObject();
-        answer.addProperty("is_compatible", verdict.isCompatible());
+        JsonObject response = new JsonObject();
+        response.addProperty("is_compatible", compatibility.isCompatible());
         if (call.is("verbose")) {
             JsonArray messages = new JsonArray();
-            verdict.refusals().forEach(messages::add);
-            verdict.warnings().forEach(warning -> messages.add("warning: " + warning));
-            answer.add("messages", messages);
+            compatibility.refusals().forEach(messages::add);
+            compatibility.warnings().forEach(warning -> messages.add("warning: " + warning));
+            response.add("messages", messages);
         }
-        return answer;
+        return response;
     }
 }

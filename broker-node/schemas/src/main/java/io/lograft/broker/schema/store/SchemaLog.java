@@ -1,15 +1,15 @@
 package io.lograft.broker.schema.store;
 
-import io.lograft.broker.schema.registry.RegistryException;
-import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
 
 /**
  * A broker's interface for reading and appending to {@code __schemas}, the schema registry's log. Each call makes one
- * attempt and blocks for a limited time. A failure is a {@link RegistryException}, with {@link RegistryFault#STORE} if
- * a retry may succeed.
+ * attempt and blocks for a limited time. A failure is a {@link SchemaRegistryException}, with
+ * {@link SchemaRegistryErrorCode#STORE} if a retry may succeed.
  */
 public interface SchemaLog {
     /** Reads one page of records. It is empty if the topic does not exist yet. */
@@ -22,5 +22,5 @@ public interface SchemaLog {
     void append(AppendSchemaLogRequest request);
 
     /** Waits before the next attempt. */
-    void pause(int failureCount);
+    void backOff(int failureCount);
 }

@@ -1,12 +1,12 @@
 package io.lograft.broker.schema.store;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.schema.registry.LostSchemas;
-import io.lograft.broker.schema.registry.RegistryDecision;
-import io.lograft.broker.schema.registry.RegistryException;
-import io.lograft.broker.schema.registry.RegistryFault;
-import io.lograft.broker.schema.registry.RegistryImage;
-import io.lograft.broker.schema.registry.RegistryRecord;
+import io.lograft.broker.schema.registry.LostSchemaRecovery;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SchemaRegistryRecord;
+import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
@@ -30,16 +30,16 @@ public final class SchemaStore {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaStore.class);
 
     /** Outlasts the election of a leader, and ends before the 30 s that Confluent's clients wait. */
-    private static final long PATIENCE_MS = 10_000;
+    private static final long TIMEOUT_MS = 10_000;
 
-    private record Copy(RegistryImage image, SchemaLogPlace place, LostSchemas lost) {
+    private record Copy(SchemaRegistryImage image, SchemaLogPlace position, LostSchemaRecovery lost) {
         boolean hasLoss() {
             return lost.areMissingFrom(image);
         }
     }
 
     private static final Copy NOTHING =
-            new Copy(RegistryImage.EMPTY, SchemaLogPlace.getDefaultInstance(), LostSchemas.NONE);
+            new Copy(SchemaRegistryImage.EMPTY, SchemaLogPlace.getDefaultInstance(), LostSchemaRecovery.NONE);
 
     private final SchemaLog log;
     private final Clock clock;
@@ -60,17 +60,17 @@ public final class SchemaStore {
     }
 
     /** Returns the local copy without blocking. It may lack changes made through other brokers in the last second. */
-    public RegistryImage image() {
+    public SchemaRegistryImage image() {
         return copy.image();
     }
 
     /** An image with every change that was acknowledged before this call. Blocks, and callers share a read. */
-    public RegistryImage current() {
+    public SchemaRegistryImage current() {
         long begunBefore = begunReads.get();
-        long untilMs = clock.nowMs() + PATIENCE_MS;
-        return repeating(
+        long untilMs = clock.nowMs() + TIMEOUT_MS;
+        return withRetries(
                 untilMs,
-                () -> holding(reading, untilMs, () -> {
+                () -> withLock(reading, untilMs, () -> {
                     if (lastConfirmedRead <= begunBefore) {
                         long number = begunReads.incrementAndGet();
                         readToEnd(ReadSchemaLogRequest.newBuilder().setIsConfirmed(true));
@@ -82,13 +82,13 @@ public final class SchemaStore {
 
     /** Makes one attempt to read what is new, and to put back what the log has lost. To be called regularly. */
     public void follow() {
-        long untilMs = clock.nowMs() + PATIENCE_MS;
+        long untilMs = clock.nowMs() + TIMEOUT_MS;
         try {
             if (catchUp(untilMs).hasLoss()) {
-                var unused = holding(writing, untilMs, () -> beginTurn(untilMs));
+                var unused = withLock(writing, untilMs, () -> beginTurn(untilMs));
                 endTurn();
             }
-        } catch (RegistryException away) {
+        } catch (SchemaRegistryException away) {
             // The next request that needs the newest state reports this to its client.
             LOG.debug("cannot read the newest schemas: {}", away.getMessage());
         }
@@ -98,24 +98,24 @@ public final class SchemaStore {
      * Applies a change, and returns its response once its records are committed. The rule may be evaluated several
      * times.
      */
-    public <T> T change(Function<RegistryImage, RegistryDecision<T>> rule) {
+    public <T> T change(Function<SchemaRegistryImage, SchemaRegistryWriteResult<T>> rule) {
         Change<T> change = new Change<>(rule, current());
         if (!change.decision.records().isEmpty()) {
-            long untilMs = clock.nowMs() + PATIENCE_MS;
-            var unused = holding(writing, untilMs, () -> repeating(untilMs, () -> change.attempt(untilMs)));
+            long untilMs = clock.nowMs() + TIMEOUT_MS;
+            var unused = withLock(writing, untilMs, () -> withRetries(untilMs, () -> change.attempt(untilMs)));
             follow();
         }
-        return change.decision.answer();
+        return change.decision.response();
     }
 
     /** One pending change, with its state across retries. */
     private final class Change<T> {
-        private final Function<RegistryImage, RegistryDecision<T>> rule;
-        private RegistryImage decidedOn;
-        private RegistryDecision<T> decision;
+        private final Function<SchemaRegistryImage, SchemaRegistryWriteResult<T>> rule;
+        private SchemaRegistryImage decidedOn;
+        private SchemaRegistryWriteResult<T> decision;
         private boolean wasSent;
 
-        Change(Function<RegistryImage, RegistryDecision<T>> rule, RegistryImage image) {
+        Change(Function<SchemaRegistryImage, SchemaRegistryWriteResult<T>> rule, SchemaRegistryImage image) {
             this.rule = rule;
             this.decidedOn = image;
             this.decision = rule.apply(image);
@@ -140,11 +140,11 @@ public final class SchemaStore {
             return decision.records().size();
         }
 
-        private void decideAgain(RegistryImage image) {
+        private void decideAgain(SchemaRegistryImage image) {
             try {
                 decision = rule.apply(image);
                 decidedOn = image;
-            } catch (RegistryException refused) {
+            } catch (SchemaRegistryException refused) {
                 endTurn();
                 throw refused;
             }
@@ -159,74 +159,75 @@ public final class SchemaStore {
             if (!now.hasLoss()) {
                 return now;
             }
-            List<RegistryRecord> batch = now.lost().nextBatch(now.image());
+            List<SchemaRegistryRecord> batch = now.lost().nextBatch(now.image());
             append(now, batch);
             LOG.warn("the schema registry's log had lost records, and this broker has put back {}", batch.size());
         }
     }
 
-    private void append(Copy after, List<RegistryRecord> records) {
+    private void append(Copy after, List<SchemaRegistryRecord> records) {
         AppendSchemaLogRequest.Builder batch =
-                AppendSchemaLogRequest.newBuilder().setOffset(after.place().getOffset());
-        records.forEach(record -> batch.addEntries(RegistryCodec.encode(record)));
+                AppendSchemaLogRequest.newBuilder().setOffset(after.position().getOffset());
+        records.forEach(record -> batch.addEntries(SchemaRegistryRecordCodec.encode(record)));
         log.append(batch.build());
     }
 
     private int endTurn() {
         try {
             log.append(AppendSchemaLogRequest.getDefaultInstance());
-        } catch (RegistryException away) {
+        } catch (SchemaRegistryException away) {
             LOG.debug("the turn to write schemas will end by its timeout: {}", away.getMessage());
         }
         return 0;
     }
 
     private Copy catchUp(long untilMs) {
-        return holding(reading, untilMs, () -> readToEnd(ReadSchemaLogRequest.newBuilder()));
+        return withLock(reading, untilMs, () -> readToEnd(ReadSchemaLogRequest.newBuilder()));
     }
 
     /** Publishes only at the end, because the middle of a compacted log is no state that the registry ever had. */
     private Copy readToEnd(ReadSchemaLogRequest.Builder request) {
-        RegistryImage image = copy.image();
-        SchemaLogPlace place = copy.place();
-        LostSchemas lost = copy.lost();
+        SchemaRegistryImage image = copy.image();
+        SchemaLogPlace position = copy.position();
+        LostSchemaRecovery lost = copy.lost();
         ReadSchemaLogResponse page;
         do {
-            page = log.read(request.setFrom(place).build());
+            page = log.read(request.setFrom(position).build());
             if (page.getIsRestart()) {
-                lost = copy.hasLoss() ? copy.lost() : new LostSchemas(copy.image());
-                image = RegistryImage.EMPTY;
+                lost = copy.hasLoss() ? copy.lost() : new LostSchemaRecovery(copy.image());
+                image = SchemaRegistryImage.EMPTY;
             }
-            image = image.apply(
-                    page.getEntriesList().stream().map(RegistryCodec::decode).toList());
-            place = page.getNext();
+            image = image.apply(page.getEntriesList().stream()
+                    .map(SchemaRegistryRecordCodec::decode)
+                    .toList());
+            position = page.getNext();
         } while (!page.getIsLast());
-        copy = new Copy(image, place, lost.areMissingFrom(image) ? lost : LostSchemas.NONE);
+        copy = new Copy(image, position, lost.areMissingFrom(image) ? lost : LostSchemaRecovery.NONE);
         return copy;
     }
 
-    private <T> T repeating(long untilMs, Supplier<T> attempt) {
+    private <T> T withRetries(long untilMs, Supplier<T> attempt) {
         for (int failureCount = 1; ; failureCount++) {
             try {
                 return attempt.get();
-            } catch (RegistryException failed) {
-                if (failed.fault() != RegistryFault.STORE || clock.nowMs() >= untilMs) {
+            } catch (SchemaRegistryException failed) {
+                if (failed.fault() != SchemaRegistryErrorCode.STORE || clock.nowMs() >= untilMs) {
                     throw failed;
                 }
-                log.pause(failureCount);
+                log.backOff(failureCount);
             }
         }
     }
 
-    private <T> T holding(ReentrantLock lock, long untilMs, Supplier<T> work) {
+    private <T> T withLock(ReentrantLock lock, long untilMs, Supplier<T> work) {
         try {
             if (!lock.tryLock(untilMs - clock.nowMs(), TimeUnit.MILLISECONDS)) {
-                throw RegistryFault.TIMEOUT.because(
-                        "earlier requests have kept the registry busy for " + PATIENCE_MS + " ms; try again");
+                throw SchemaRegistryErrorCode.TIMEOUT.because(
+                        "earlier requests have kept the registry busy for " + TIMEOUT_MS + " ms; try again");
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-            throw RegistryFault.TIMEOUT.because("the broker is stopping");
+            throw SchemaRegistryErrorCode.TIMEOUT.because("the broker is stopping");
         }
         try {
             return work.get();

@@ -4,8 +4,8 @@ import static io.lograft.broker.schema.rest.RestRig.recordWith;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.schema.registry.RegistryImage;
-import io.lograft.broker.schema.registry.RegistryMerge;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SchemaRegistryMerge;
 import io.lograft.broker.schema.rest.RestRig;
 import io.lograft.model.SchemaVersion;
 import io.lograft.record.BatchBuilder;
@@ -27,8 +27,8 @@ class RegistryCopyTest {
     private final RestRig target = new RestRig();
     private final List<String> asked = new ArrayList<>();
     private Predicate<String> fails = path -> false;
-    private final MirroredRegistry mirror =
-            new MirroredRegistry(new ForeignRegistry(this::fetch), target.store, target.log);
+    private final SchemaRegistryMirror mirror =
+            new SchemaRegistryMirror(new ExternalSchemaRegistryReader(this::fetch), target.store, target.log);
 
     private String fetch(String path) throws IOException {
         asked.add(path);
@@ -69,10 +69,13 @@ class RegistryCopyTest {
         for (String path : List.of("/schemas?deleted=true", "/config/twin", "/config/:.eu:s?defaultToGlobal=true")) {
             assertThat(target.ask("GET " + path)).isEqualTo(source.ask("GET " + path));
         }
-        assertThat(new ForeignRegistry(this::fetch).read().transfer().versions())
+        assertThat(new ExternalSchemaRegistryReader(this::fetch)
+                        .read()
+                        .transfer()
+                        .versions())
                 .extracting(SchemaVersion::subject)
                 .startsWith("z/order", "a-box");
-        RegistryImage copied = target.store.image();
+        SchemaRegistryImage copied = target.store.image();
         mirror.copyAll();
         assertThat(target.store.image()).isSameAs(copied);
         target.ask("DELETE /mode");
@@ -133,8 +136,8 @@ class RegistryCopyTest {
         source.register("sales-value", "['null','Order','int']", refers);
         mirror.copyAll();
         String old = source.ask("GET /schemas/ids/2/schema?format=resolved").body();
-        RegistryMerge outdated =
-                RegistryMerge.of(new ForeignRegistry(this::fetch).read().transfer());
+        SchemaRegistryMerge outdated = SchemaRegistryMerge.of(
+                new ExternalSchemaRegistryReader(this::fetch).read().transfer());
         for (String subject : List.of("sales-value", "price")) {
             source.ask("DELETE /subjects/" + subject);
             source.ask("DELETE /subjects/" + subject + "?permanent=true");
@@ -159,7 +162,7 @@ class RegistryCopyTest {
     void aUrlWithAWrongPathIsNotTakenForAnEmptyRegistry() {
         source.register("orders-value", "'int'");
 
-        assertThatThrownBy(() -> new ForeignRegistry(path -> fetch("/api" + path)).read())
+        assertThatThrownBy(() -> new ExternalSchemaRegistryReader(path -> fetch("/api" + path)).read())
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("check its URL");
     }
@@ -167,7 +170,7 @@ class RegistryCopyTest {
     @ParameterizedTest
     @ValueSource(strings = {"<html>secret</html>", "{\"secret\":1}", "[{\"secret\":1}]", "[\"secret\"]"})
     void anotherKindOfServerIsNotQuoted(String body) {
-        assertThatThrownBy(() -> new ForeignRegistry(path -> body).read())
+        assertThatThrownBy(() -> new ExternalSchemaRegistryReader(path -> body).read())
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("check its URL")
                 .hasMessageNotContaining("secret");
@@ -184,12 +187,12 @@ class RegistryCopyTest {
         source.ask("DELETE /subjects/gone");
         source.ask("PUT /config", "{'compatibility':'FULL'}");
         source.ask("PUT /mode", "{'mode':'READONLY'}");
-        StoredRegistry stored = new StoredRegistry();
+        OfflineSchemaLogReader stored = new OfflineSchemaLogReader();
 
         for (RecordBatch batch : source.log.batches()) {
             stored.add(batch);
         }
-        target.store.change(RegistryMerge.of(stored.transfer())::decide);
+        target.store.change(SchemaRegistryMerge.of(stored.transfer())::decide);
 
         assertThat(stored.transfer().versions())
                 .extracting(SchemaVersion::subject)

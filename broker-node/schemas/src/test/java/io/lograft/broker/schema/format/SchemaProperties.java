@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
-import io.lograft.broker.schema.registry.ParsedSchemas;
-import io.lograft.broker.schema.registry.Registration;
-import io.lograft.broker.schema.registry.RegistryDecision;
-import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.CachingSchemaParser;
+import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaVersion;
@@ -75,13 +75,13 @@ public abstract class SchemaProperties<S> {
         List<String> served = new ArrayList<>();
         for (int index = 0; index < COUNT; index++) {
             List<String> spellings = new ArrayList<>(spellings(texts.get(index), originals.get(index)));
-            RegistryDecision<SchemaVersion> added =
-                    register(RegistryImage.EMPTY, spellings.get(index % spellings.size()));
-            served.add(added.answer().definition().text());
+            SchemaRegistryWriteResult<SchemaVersion> added =
+                    register(SchemaRegistryImage.EMPTY, spellings.get(index % spellings.size()));
+            served.add(added.response().definition().text());
             ParsedSchema stored = parsed(served.getLast());
             spellings.addAll(List.of(served.getLast(), stored.textIn("serialized"), stored.textIn("resolved")));
             for (String again : spellings) {
-                assertThat(register(RegistryImage.EMPTY.apply(added.records()), again)
+                assertThat(register(SchemaRegistryImage.EMPTY.apply(added.records()), again)
                                 .records())
                         .as(texts.get(index))
                         .isEmpty();
@@ -93,9 +93,9 @@ public abstract class SchemaProperties<S> {
         }
     }
 
-    private RegistryDecision<SchemaVersion> register(RegistryImage image, String text) {
-        return new Registration(SubjectName.parse("s"), SchemaDefinition.of(format().name(), text))
-                .decide(image, new ParsedSchemas());
+    private SchemaRegistryWriteResult<SchemaVersion> register(SchemaRegistryImage image, String text) {
+        return new SchemaRegistration(SubjectName.parse("s"), SchemaDefinition.of(format().name(), text))
+                .decide(image, new CachingSchemaParser());
     }
 
     @Test
@@ -110,7 +110,7 @@ public abstract class SchemaProperties<S> {
             for (int index = 0; index < COUNT; index++) {
                 if (changed.get(index).equals(texts.get(index))
                         || !Schemas.backward(parsed(changed.get(index)), parsed(texts.get(index)))
-                                .equals(Verdict.COMPATIBLE)) {
+                                .equals(SchemaCompatibilityResult.COMPATIBLE)) {
                     continue;
                 }
                 S writer = writers.get(index);

@@ -14,7 +14,7 @@ import java.util.List;
 public final class Schemas {
     private Schemas() {}
 
-    public static ParsedSchema parsed(SchemaFormat format, String text, SchemaSource... references)
+    public static ParsedSchema parsed(SchemaFormat format, String text, NamedSchemaText... references)
             throws InvalidSchemaException {
         return SchemaParser.ofNew(format, json(text), List.of(references));
     }
@@ -23,16 +23,16 @@ public final class Schemas {
         return text.replace('\'', '"');
     }
 
-    public static Verdict backward(ParsedSchema candidate, ParsedSchema earlier) {
-        return Verdict.backward(candidate, earlier, "version 3", CompatibilityPolicy.STRICT);
+    public static SchemaCompatibilityResult backward(ParsedSchema candidate, ParsedSchema earlier) {
+        return SchemaCompatibilityResult.backward(candidate, earlier, "version 3", CompatibilityPolicy.STRICT);
     }
 
     /** Asserts that the verdict is a refusal with this text, or a pass if the text is null. */
-    public static void assertVerdict(Verdict verdict, String refusal) {
+    public static void assertVerdict(SchemaCompatibilityResult compatibility, String refusal) {
         if (refusal == null) {
-            assertThat(verdict.refusals()).isEmpty();
+            assertThat(compatibility.refusals()).isEmpty();
         } else {
-            assertThat(verdict.refusals())
+            assertThat(compatibility.refusals())
                     .anySatisfy(message -> assertThat(message).contains(refusal, "; "));
         }
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.schema.records;
 
-import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Topics of one partition in memory, whose records are only the ids in their values. */
-public final class ModelRecords implements StoredRecords {
+public final class ModelRecords implements TopicSchemaIdScanner {
     final Map<String, List<Integer>> ids = new TreeMap<>();
     final Map<String, Integer> starts = new HashMap<>();
     final Set<String> leaderless = new HashSet<>();
@@ -28,15 +28,15 @@ public final class ModelRecords implements StoredRecords {
     int readCount;
 
     @Override
-    public List<Extent> extents(Predicate<String> topics) {
+    public List<PartitionRange> extents(Predicate<String> topics) {
         return ids.keySet().stream()
                 .filter(topics)
-                .map(topic -> new Extent(
+                .map(topic -> new PartitionRange(
                         new TopicPartition(topic, 0),
                         history,
                         starts.getOrDefault(topic, 0),
                         leaderless.contains(topic)
-                                ? Extent.UNKNOWN
+                                ? PartitionRange.UNKNOWN
                                 : ids.get(topic).size(),
                         isCompacted))
                 .toList();
@@ -48,19 +48,19 @@ public final class ModelRecords implements StoredRecords {
     }
 
     @Override
-    public void read(List<Extent> extents, Sink sink, BooleanSupplier goesOn) {
-        for (Extent extent : extents) {
-            long end = Math.min(extent.endOffset(), extent.startOffset() + recordsPerRead);
-            for (int offset = (int) extent.startOffset(); offset < end; offset++) {
-                int id = ids.get(extent.partition().topic()).get(offset);
+    public void read(List<PartitionRange> extents, Sink sink, BooleanSupplier goesOn) {
+        for (PartitionRange range : extents) {
+            long end = Math.min(range.endOffset(), range.startOffset() + recordsPerRead);
+            for (int offset = (int) range.startOffset(); offset < end; offset++) {
+                int id = ids.get(range.partition().topic()).get(offset);
                 sink.record(
-                        extent.partition(),
+                        range.partition(),
                         offset,
-                        RecordPart.VALUE,
+                        KeyOrValue.VALUE,
                         new SchemaEnvelope(id, null, null, ByteBuffer.allocate(0)));
                 readCount++;
             }
-            sink.reached(extent.partition(), end);
+            sink.reached(range.partition(), end);
         }
     }
 }

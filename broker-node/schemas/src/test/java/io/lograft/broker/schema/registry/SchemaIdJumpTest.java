@@ -7,16 +7,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SchemaIdJumpTest {
-    private final RegistryImage copy =
-            RegistryImage.EMPTY.apply(List.of(new RegistryRecord.HighestId(new SchemaId(".", 100_007))));
+    private final SchemaRegistryImage copy =
+            SchemaRegistryImage.EMPTY.apply(List.of(new SchemaRegistryRecord.HighestId(new SchemaId(".", 100_007))));
     private final SchemaIdJump jump = SchemaIdJump.after(copy, 1);
-    private final RegistryImage restored = copy.apply(jump.decide(copy).records());
+    private final SchemaRegistryImage restored = copy.apply(jump.decide(copy).records());
 
-    private static int nextId(RegistryImage image, String subject) {
+    private static int nextId(SchemaRegistryImage image, String subject) {
         SchemaDefinition definition = new SchemaDefinition("AVRO", "\"long\"", List.of(), "", "");
-        return new Registration(SubjectName.parse(subject), definition)
-                .decide(image, new ParsedSchemas())
-                .answer()
+        return new SchemaRegistration(SubjectName.parse(subject), definition)
+                .decide(image, new CachingSchemaParser())
+                .response()
                 .id();
     }
 
@@ -36,7 +36,7 @@ final class SchemaIdJumpTest {
 
     @Test
     void itOutlivesAnUncleanElection() {
-        RegistryImage mended = copy.apply(new LostSchemas(restored).nextBatch(copy));
+        SchemaRegistryImage mended = copy.apply(new LostSchemaRecovery(restored).nextBatch(copy));
 
         assertThat(nextId(mended, "orders-value")).isEqualTo(120_001);
     }

@@ -7,21 +7,21 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.lograft.access.Names;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.budget.Budgets;
-import io.lograft.broker.http.UnreadResponses;
+import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.http.HttpResponseMemoryLimiter;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.schema.records.ModelRecords;
-import io.lograft.broker.schema.records.RetainedSchemas;
-import io.lograft.broker.schema.registry.ParsedSchemas;
-import io.lograft.broker.schema.service.RecordGuards;
-import io.lograft.broker.schema.service.RegistryChanges;
-import io.lograft.broker.schema.service.RegistryReads;
-import io.lograft.broker.schema.service.SchemaWork;
+import io.lograft.broker.schema.records.SchemaUsageFinder;
+import io.lograft.broker.schema.registry.CachingSchemaParser;
+import io.lograft.broker.schema.service.SchemaInUseGuard;
+import io.lograft.broker.schema.service.SchemaRegistryReadService;
+import io.lograft.broker.schema.service.SchemaRegistryWriteService;
+import io.lograft.broker.schema.service.SchemaTaskExecutor;
 import io.lograft.broker.schema.store.ModelSchemaLog;
 import io.lograft.broker.schema.store.SchemaStore;
 import java.net.InetAddress;
@@ -38,10 +38,10 @@ public final class RestRig {
     public final ModelSchemaLog log;
     public final SchemaStore store;
     public final ModelRecords records = new ModelRecords();
-    public final RecordGuards guards;
-    public final RegistryChanges changes;
+    public final SchemaInUseGuard guards;
+    public final SchemaRegistryWriteService changes;
     public final TestAccess access;
-    private final RestFront front;
+    private final SchemaRegistryRestHandler front;
     private String user = "admin";
 
     /** A response. */
@@ -74,21 +74,21 @@ public final class RestRig {
         access = new TestAccess(mode);
         access.put();
         store = new SchemaStore(log, log);
-        SchemaWork work = new SchemaWork(new ParsedSchemas(), Runnable::run);
-        guards = new RecordGuards(store, work, new RetainedSchemas(records, log));
-        changes = new RegistryChanges(store, work, guards, Optional::empty);
-        front = new RestFront(
-                new RegistryReads(store, work),
+        SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), Runnable::run);
+        guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, log));
+        changes = new SchemaRegistryWriteService(store, work, guards, Optional::empty);
+        front = new SchemaRegistryRestHandler(
+                new SchemaRegistryReadService(store, work),
                 changes,
                 request -> {
                     if (user.isEmpty()) {
-                        throw RefusedException.unauthenticated("sign in");
+                        throw RequestFailedException.unauthenticated("sign in");
                     }
                     return user.equals(Names.ANONYMOUS)
-                            ? new Caller(access.gatekeeper, Identity.anonymous("10.0.0.1"), "", "Test", false)
+                            ? new Caller(access.authorizer, CallerIdentity.anonymous("10.0.0.1"), "", "Test", false)
                             : access.caller(user, "");
                 },
-                new UnreadResponses(Budgets.ofHeap(256 << 20)));
+                new HttpResponseMemoryLimiter(BrokerResourcePools.ofHeap(256 << 20)));
     }
 
     /** The empty name is refused at the sign-in. */

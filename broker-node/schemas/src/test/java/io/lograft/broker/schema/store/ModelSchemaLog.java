@@ -1,7 +1,7 @@
 package io.lograft.broker.schema.store;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
@@ -86,19 +86,19 @@ public class ModelSchemaLog implements SchemaLog, Clock {
     public void append(AppendSchemaLogRequest request) {
         checkLeader();
         if (request.getEntriesCount() > 0 && request.getOffset() != endOffset) {
-            throw RegistryFault.STORE.because("the log ends at " + endOffset);
+            throw SchemaRegistryErrorCode.STORE.because("the log ends at " + endOffset);
         }
         request.getEntriesList().forEach(entry -> entries.put(endOffset++, entry));
     }
 
     private void checkLeader() {
         if (!hasLeader) {
-            throw RegistryFault.STORE.because("the topic has no leader");
+            throw SchemaRegistryErrorCode.STORE.because("the topic has no leader");
         }
     }
 
     @Override
-    public void pause(int failureCount) {
+    public void backOff(int failureCount) {
         nowMs += 250;
     }
 

@@ -2,14 +2,14 @@ package io.lograft.broker.schema.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.schema.registry.ParsedSchemas;
-import io.lograft.broker.schema.registry.Registration;
-import io.lograft.broker.schema.registry.RegistryException;
-import io.lograft.broker.schema.registry.RegistryFault;
-import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaDeletion;
+import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectName;
-import io.lograft.broker.schema.registry.VersionName;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaVersion;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
@@ -42,7 +42,7 @@ class RegistrySimulationTest {
     }
 
     private final ModelSchemaLog log = new ModelSchemaLog();
-    private final ParsedSchemas parsed = new ParsedSchemas();
+    private final CachingSchemaParser parsed = new CachingSchemaParser();
     private final SchemaStore[] brokers = new SchemaStore[BROKERS];
     private final Set<Integer> busy = new HashSet<>();
     private final List<AppendSchemaLogRequest> delayed = new ArrayList<>();
@@ -65,7 +65,7 @@ class RegistrySimulationTest {
         IntStream.range(0, REQUESTS).forEach(request -> requestAtIdleBroker());
 
         log.compact();
-        RegistryImage loaded = new SchemaStore(log, log).current();
+        SchemaRegistryImage loaded = new SchemaStore(log, log).current();
         assertThat(kept).hasSizeGreaterThan(REQUESTS / 3).allSatisfy(version -> checkPresent(loaded, version));
         assertThat(loaded.highestId(".")).isGreaterThanOrEqualTo(Collections.max(textsById.keySet()));
         assertThat(loaded.allVersions().map(loaded::describe).map(RegistrySimulationTest::subjectAndText))
@@ -88,8 +88,9 @@ class RegistrySimulationTest {
         } catch (Killed killed) {
             killCount++;
             restart(broker);
-        } catch (RegistryException refused) {
-            assertThat(refused.fault()).isNotIn(RegistryFault.INVALID_SCHEMA, RegistryFault.NOT_PERMITTED);
+        } catch (SchemaRegistryException refused) {
+            assertThat(refused.fault())
+                    .isNotIn(SchemaRegistryErrorCode.INVALID_SCHEMA, SchemaRegistryErrorCode.NOT_PERMITTED);
         } finally {
             busy.remove(broker);
         }
@@ -114,14 +115,14 @@ class RegistrySimulationTest {
 
     private SchemaVersion register(SchemaStore store, SubjectName subject) {
         String text = "{\"type\":\"string\",\"number\":" + random.nextInt(200) + "}";
-        Registration registration = new Registration(subject, SchemaDefinition.of("AVRO", text));
+        SchemaRegistration registration = new SchemaRegistration(subject, SchemaDefinition.of("AVRO", text));
         SchemaVersion version = store.change(image -> registration.decide(image, parsed));
         assertThat(textsById.computeIfAbsent(version.id(), first -> text)).isEqualTo(text);
         return version;
     }
 
-    private static void checkPresent(RegistryImage image, SchemaVersion version) {
-        VersionName name = new VersionName(SubjectName.parse(version.subject()), version.version());
+    private static void checkPresent(SchemaRegistryImage image, SchemaVersion version) {
+        SubjectAndVersion name = new SubjectAndVersion(SubjectName.parse(version.subject()), version.version());
         assertThat(image.version(name).map(image::describe)).contains(version);
     }
 
@@ -147,7 +148,7 @@ class RegistrySimulationTest {
             interfere();
             if (random.nextInt(10) == 0) {
                 delayed.add(request);
-                throw RegistryFault.STORE.because("no answer in time");
+                throw SchemaRegistryErrorCode.STORE.because("no answer in time");
             }
             arrive(request).ifPresent(refusal -> {
                 throw refusal;
@@ -156,15 +157,15 @@ class RegistrySimulationTest {
         }
 
         @Override
-        public void pause(int failureCount) {
-            log.pause(failureCount);
+        public void backOff(int failureCount) {
+            log.backOff(failureCount);
         }
 
-        private Optional<RegistryException> arrive(AppendSchemaLogRequest request) {
+        private Optional<SchemaRegistryException> arrive(AppendSchemaLogRequest request) {
             try {
                 log.append(request);
                 return Optional.empty();
-            } catch (RegistryException conflict) {
+            } catch (SchemaRegistryException conflict) {
                 conflictCount++;
                 return Optional.of(conflict);
             }
@@ -179,7 +180,7 @@ class RegistrySimulationTest {
             } else if (draw >= 30 && draw < 36) {
                 log.compact();
             } else if (draw >= 36 && draw < 42) {
-                throw RegistryFault.STORE.because("the connection broke");
+                throw SchemaRegistryErrorCode.STORE.because("the connection broke");
             } else if (draw == 42) {
                 throw new Killed();
             }

@@ -2,10 +2,10 @@ package io.lograft.broker.schema.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.schema.registry.ParsedSchemas;
-import io.lograft.broker.schema.registry.Registration;
-import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaDeletion;
+import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
@@ -29,12 +29,12 @@ class UncleanSchemaLogTest {
         for (int i = 0; i < 3; i++) {
             register(witness, ":.eu:large-" + i, "{\"type\":\"int\",\"doc\":\"" + "x".repeat(600_000 + i) + "\"}");
         }
-        RegistryImage before = witness.image();
+        SchemaRegistryImage before = witness.image();
 
         log.electUncleanly(keptOffset);
         witness.follow();
 
-        RegistryImage after = new SchemaStore(log, log).current();
+        SchemaRegistryImage after = new SchemaStore(log, log).current();
         assertThat(after.versionCount()).isEqualTo(6);
         assertThat(before.toRecords()).allMatch(after::has);
     }
@@ -63,7 +63,7 @@ class UncleanSchemaLogTest {
         SchemaVersion quick = register(restarted, "taken", "\"string\"");
         witness.follow();
 
-        RegistryImage after = restarted.current();
+        SchemaRegistryImage after = restarted.current();
         assertThat(after.allVersions().map(after::describe)).containsExactly(quick);
         assertThat(after.schemaCount()).as("the id 2 can be read again").isEqualTo(2);
     }
@@ -82,9 +82,9 @@ class UncleanSchemaLogTest {
 
     private static SchemaVersion register(
             SchemaStore store, String subject, String text, SchemaReference... references) {
-        Registration registration = new Registration(
+        SchemaRegistration registration = new SchemaRegistration(
                 SubjectName.parse(subject), SchemaDefinition.of("AVRO", text).withReferences(List.of(references)));
-        return store.change(image -> registration.decide(image, new ParsedSchemas()));
+        return store.change(image -> registration.decide(image, new CachingSchemaParser()));
     }
 
     private static void delete(SchemaStore store, String subject) {

@@ -1,7 +1,7 @@
 package io.lograft.broker.api.group;
 
 import io.lograft.broker.api.NothingElse;
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedBroker;
@@ -13,8 +13,8 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
-import io.lograft.broker.group.runtime.GroupCoordinators;
-import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.InternalTopic;
@@ -46,14 +46,14 @@ public final class GroupRequestFuzz {
         FuzzedMetadata metadata = new FuzzedMetadata();
         metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
         metadata.topic(FuzzedBroker.TOPIC, "orders", 3);
-        GroupCoordinators coordinators = new GroupCoordinators(
+        GroupCoordinatorRuntime coordinators = new GroupCoordinatorRuntime(
                 broker.loops(),
                 () -> true,
                 metadata::image,
                 GroupSettings.DEFAULT,
                 GroupRequestFuzz::create,
                 (reader, name) -> true,
-                GroupBudget.unlimited());
+                GroupCoordinatorMemoryBudget.unlimited());
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
         CoordinatorTopic topic = new CoordinatorTopic(
                 InternalTopic.OFFSETS,
@@ -63,7 +63,7 @@ public final class GroupRequestFuzz {
         FuzzedState state = new FuzzedState(metadata);
         return new GroupServiceApi(
                 coordinators,
-                new GroupCoordination(coordinators, topic, () -> CompletableFuture.completedFuture(null)),
+                new GroupCoordinatorService(coordinators, topic, () -> CompletableFuture.completedFuture(null)),
                 state,
                 new NothingElse());
     }

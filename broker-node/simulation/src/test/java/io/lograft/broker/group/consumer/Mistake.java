@@ -6,7 +6,7 @@ import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
-import io.lograft.broker.group.GroupRecord.Holdings;
+import io.lograft.broker.group.GroupRecord.CurrentAssignment;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
@@ -212,7 +212,7 @@ enum Mistake {
                     state.subscription(),
                     state.memberEpoch(),
                     state.joinedAtMs(),
-                    new Holdings(state.holdings().assigned(), List.of()),
+                    new CurrentAssignment(state.holdings().assigned(), List.of()),
                     state.isAway());
         }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -10,7 +11,6 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -43,7 +43,7 @@ final class SimClient {
     private final SimWorld world;
     private final SimRemoteCoordinator coordinator;
     private final SimChecks checks;
-    private final Timeouts timeouts;
+    private final GroupMemberTimeouts timeouts;
     private int epoch;
     private long lastRequest;
     private boolean isCommitting;
@@ -60,7 +60,7 @@ final class SimClient {
         this.checks = checks;
         this.id = id;
         this.instanceId = instanceId;
-        timeouts = new Timeouts(world.between(3_000, SESSION_MS_MAX), world.between(4_000, 6_000));
+        timeouts = new GroupMemberTimeouts(world.between(3_000, SESSION_MS_MAX), world.between(4_000, 6_000));
     }
 
     void start() {

@@ -112,7 +112,7 @@ final class SimGroup {
             case 1 -> client.leave(ConsumerHeartbeat.LEAVING);
             case 2 -> {
                 if (!client.instanceId.isEmpty()) {
-                    client.leave(ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
+                    client.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
                     world.after(world.between(0, 4_000), () -> begin(client.instanceId));
                 }
             }

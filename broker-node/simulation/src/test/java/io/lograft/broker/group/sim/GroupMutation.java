@@ -4,7 +4,7 @@ import io.lograft.broker.coordinator.SimShardPartition;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.sim.world.Invariant;
-import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.OffsetCommitEntry;
 import java.util.List;
 
 /**
@@ -119,7 +119,7 @@ enum GroupMutation implements SimShardPartition.Defects<GroupRecord> {
     }
 
     /** Only a start has no leader epoch, since no record was read before it. */
-    boolean isSent(CommitPoint point) {
+    boolean isSent(OffsetCommitEntry point) {
         return this != STARTS_NOT_COMMITTED || point.leaderEpoch() >= 0;
     }
 

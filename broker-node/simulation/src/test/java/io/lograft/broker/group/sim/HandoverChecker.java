@@ -1,9 +1,9 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.client.core.group.MemberEffect;
-import io.lograft.client.core.group.MemberEvent;
-import io.lograft.client.core.group.Membership;
-import io.lograft.client.core.group.StartCommits;
+import io.lograft.client.core.group.GroupMemberEffect;
+import io.lograft.client.core.group.GroupMemberEvent;
+import io.lograft.client.core.group.GroupMemberStateMachine;
+import io.lograft.client.core.group.StartOffsetCommitCore;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -15,11 +15,11 @@ import java.util.TreeSet;
  * Watches the events of a real membership: by the time a partition goes back to the group, the group has an offset in
  * it. A partition is excused where the member lost it, or where its commit was refused or took too long.
  */
-final class HandoverChecker implements Membership {
+final class HandoverChecker implements GroupMemberStateMachine {
     /** Partitions that the application has given up, and the event by which the group will get them. */
-    private record Handover(MemberEvent event, Set<PartitionId> partitions, long sinceMs) {}
+    private record Handover(GroupMemberEvent event, Set<PartitionId> partitions, long sinceMs) {}
 
-    private final Membership membership;
+    private final GroupMemberStateMachine membership;
     private final SimProcess process;
     private final String groupId;
     private final List<Handover> pending = new ArrayList<>();
@@ -27,14 +27,14 @@ final class HandoverChecker implements Membership {
     /** The application has not learnt of their loss yet. */
     private final Set<PartitionId> lost = new TreeSet<>();
 
-    HandoverChecker(Membership membership, SimProcess process, String groupId) {
+    HandoverChecker(GroupMemberStateMachine membership, SimProcess process, String groupId) {
         this.membership = membership;
         this.process = process;
         this.groupId = groupId;
     }
 
     /** The application has given these up without a failed commit; the event will follow. */
-    void expect(MemberEvent event, Set<PartitionId> partitions) {
+    void expect(GroupMemberEvent event, Set<PartitionId> partitions) {
         Set<PartitionId> owned = new TreeSet<>(partitions);
         owned.removeAll(lost);
         pending.add(new Handover(event, owned, process.world().nowMs()));
@@ -56,7 +56,7 @@ final class HandoverChecker implements Membership {
     }
 
     @Override
-    public void on(MemberEvent event, long nowMs, List<MemberEffect> effects) {
+    public void on(GroupMemberEvent event, long nowMs, List<GroupMemberEffect> effects) {
         for (int i = 0; i < pending.size(); i++) {
             if (pending.get(i).event().equals(event)) {
                 check(pending.remove(i), nowMs);
@@ -67,7 +67,7 @@ final class HandoverChecker implements Membership {
     }
 
     private void check(Handover handover, long nowMs) {
-        if (nowMs - handover.sinceMs() < StartCommits.WAIT_MS_MAX && memberEpoch() != NO_EPOCH) {
+        if (nowMs - handover.sinceMs() < StartOffsetCommitCore.WAIT_MS_MAX && memberEpoch() != NO_EPOCH) {
             handover.partitions().stream()
                     .filter(partition -> !refused.contains(partition))
                     .forEach(partition -> process.reading().givenUp(process.name(), groupId, partition.partition()));

@@ -1,9 +1,9 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
@@ -22,7 +22,7 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -47,11 +47,11 @@ final class MistakenGroup implements Group {
                 && request instanceof Sync sync
                 && !sync.assignments().isEmpty()
                 && group.describe().generation() == sync.member().generation()) {
-            Bytes own = sync.assignments().stream()
+            OpaqueBytes own = sync.assignments().stream()
                     .filter(each -> each.memberId().equals(sync.member().memberId()))
                     .findFirst()
                     .map(Assignment::assignment)
-                    .orElse(Bytes.EMPTY);
+                    .orElse(OpaqueBytes.EMPTY);
             context.reply(requestId, new Synced(own));
             return;
         }
@@ -61,7 +61,7 @@ final class MistakenGroup implements Group {
                 new Join(
                         join.groupId(),
                         join.identity(),
-                        new Timeouts(ENDLESS_MS, join.timeouts().rebalanceMs()),
+                        new GroupMemberTimeouts(ENDLESS_MS, join.timeouts().rebalanceMs()),
                         join.protocolType(),
                         join.protocols());
             case Sync sync -> new Sync(sync.groupId(), changed(sync.member()), sync.assignments());
@@ -137,7 +137,11 @@ final class MistakenGroup implements Group {
     private static ClassicGeneration withoutAssignments(ClassicGeneration generation) {
         List<ClassicMemberState> members = generation.members().stream()
                 .map(member -> new ClassicMemberState(
-                        member.identity(), member.timeouts(), member.protocols(), Bytes.EMPTY, member.joinedAtMs()))
+                        member.identity(),
+                        member.timeouts(),
+                        member.protocols(),
+                        OpaqueBytes.EMPTY,
+                        member.joinedAtMs()))
                 .toList();
         return new ClassicGeneration(
                 generation.protocolType(),

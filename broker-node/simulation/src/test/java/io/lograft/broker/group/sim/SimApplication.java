@@ -1,9 +1,9 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.LogPlace;
-import io.lograft.client.core.group.CommitPoint;
-import io.lograft.client.core.group.MemberCore;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.SeekTarget;
+import io.lograft.client.core.group.GroupMemberCore;
+import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.core.group.PendingAssignments;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -39,7 +39,7 @@ final class SimApplication {
 
     private final SimProcess process;
     private final String groupId;
-    private final MemberCore member;
+    private final GroupMemberCore member;
     /** True for a partition that was added since this member reads the topic. */
     private final Predicate<PartitionId> isAdded;
 
@@ -54,7 +54,7 @@ final class SimApplication {
 
     private long commitDueMs;
 
-    SimApplication(SimProcess process, String groupId, MemberCore member, Predicate<PartitionId> isAdded) {
+    SimApplication(SimProcess process, String groupId, GroupMemberCore member, Predicate<PartitionId> isAdded) {
         this.process = process;
         this.groupId = groupId;
         this.member = member;
@@ -105,8 +105,8 @@ final class SimApplication {
             return;
         }
         LongConsumer found = member.awaitStart(start.id());
-        LogPlace place = process.mutation() == GroupMutation.NEW_PARTITIONS_FROM_THEIR_END
-                ? LogPlace.at(LogEdge.LATEST)
+        SeekTarget place = process.mutation() == GroupMutation.NEW_PARTITIONS_FROM_THEIR_END
+                ? SeekTarget.at(LogStartOrEnd.LATEST)
                 : start.fromNowOn();
         boolean isSlow = process.world().chance(0.1);
         process.after(process.world().between(1, isSlow ? 4_000 : 50), () -> {
@@ -160,14 +160,14 @@ final class SimApplication {
     // ---- commits
 
     private void commit(Set<PartitionId> partitions, Consumer<Failure> done) {
-        Map<PartitionId, CommitPoint> points = new TreeMap<>();
+        Map<PartitionId, OffsetCommitEntry> points = new TreeMap<>();
         partitions.forEach(partition -> {
             Reading reading = readings.get(partition);
             if (reading != null
                     && reading.position != UNKNOWN
                     && (commitsAll || reading.position > reading.start)
                     && reading.position != committed.getOrDefault(partition, UNKNOWN)) {
-                points.put(partition, new CommitPoint(reading.position, 0, ""));
+                points.put(partition, new OffsetCommitEntry(reading.position, 0, ""));
             }
         });
         if (points.isEmpty()) {

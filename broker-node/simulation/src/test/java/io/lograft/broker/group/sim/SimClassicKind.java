@@ -1,9 +1,9 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.classic.ClassicGroup;
 import java.util.Collection;
 import java.util.Set;
@@ -41,16 +41,16 @@ final class SimClassicKind implements SimKind {
         return 20_000 + 1_000;
     }
 
-    static Bytes encode(Collection<Integer> partitions) {
+    static OpaqueBytes encode(Collection<Integer> partitions) {
         byte[] bytes = new byte[partitions.size()];
         int i = 0;
         for (int partition : partitions) {
             bytes[i++] = (byte) partition;
         }
-        return Bytes.of(bytes);
+        return OpaqueBytes.of(bytes);
     }
 
-    static Set<Integer> decode(Bytes assignment) {
+    static Set<Integer> decode(OpaqueBytes assignment) {
         Set<Integer> partitions = new TreeSet<>();
         for (byte partition : assignment.toArray()) {
             partitions.add((int) partition);

@@ -1,6 +1,5 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.JoinedMember;
@@ -14,6 +13,7 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ final class SimClassicMember implements SimMember {
 
     /** All know "range", so that there is always a common one. */
     private List<Protocol> protocols() {
-        Bytes metadata = Bytes.of(new byte[] {subscription});
+        OpaqueBytes metadata = OpaqueBytes.of(new byte[] {subscription});
         Protocol range = new Protocol("range", metadata);
         Protocol sticky = new Protocol("sticky", metadata);
         return switch (Math.floorMod(place.preference(), 3)) {

@@ -1,7 +1,7 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.ClockAgreement;
+import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.controller.SimulatedSurvey;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class SimClocks {
     /** What a broker knows of the time. */
     static final class Machine {
         private final Clock own;
-        private final ClockAgreement agreement;
+        private final ClusterAgreedClock agreement;
         private long aheadMs;
 
         private Machine(SimWorld world, long bootMs) {
@@ -80,7 +80,7 @@ final class SimClocks {
                     return RIGHT_MS + world.nowMs() + aheadMs;
                 }
             };
-            agreement = new ClockAgreement(own);
+            agreement = new ClusterAgreedClock(own);
         }
 
         /** Its own clock alone. */
@@ -88,7 +88,7 @@ final class SimClocks {
             return own;
         }
 
-        ClockAgreement agreement() {
+        ClusterAgreedClock agreement() {
             return agreement;
         }
     }

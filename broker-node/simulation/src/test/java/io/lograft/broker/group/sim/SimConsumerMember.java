@@ -79,7 +79,7 @@ final class SimConsumerMember implements SimMember {
         isLeaving = true;
         lastHeartbeat++;
         boolean isForAWhile = place.isStatic() && process.world().chance(0.5);
-        int how = isForAWhile ? ConsumerHeartbeat.LEAVING_FOR_A_WHILE : ConsumerHeartbeat.LEAVING;
+        int how = isForAWhile ? ConsumerHeartbeat.LEAVING_TEMPORARILY : ConsumerHeartbeat.LEAVING;
         process.send(request(how, 0), 2_000, reply -> then.run());
     }
 

@@ -116,7 +116,7 @@ final class SimCoordinator
     @Override
     public boolean isClockSound() {
         return mutation == GroupMutation.OWN_CLOCK_BELIEVED
-                || leader.agreement().isSound();
+                || leader.agreement().isTrusted();
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
-import io.lograft.broker.group.Timeouts;
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -76,7 +76,7 @@ public final class SimGroupClients {
         for (int i = 0; i < count; i++) {
             String name = groupId + "-" + (char) ('a' + i);
             String instanceId = world.chance(staticShare) ? "instance-" + name : "";
-            Timeouts timeouts = new Timeouts(
+            GroupMemberTimeouts timeouts = new GroupMemberTimeouts(
                     SESSIONS_MS[world.between(0, SESSIONS_MS.length - 1)],
                     REBALANCES_MS[world.between(0, REBALANCES_MS.length - 1)]);
             SimMemberSlot slot = new SimMemberSlot(

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.client.core.fetch.LogEdge;
-import io.lograft.client.core.fetch.LogPlace;
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.SeekTarget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -61,8 +61,8 @@ final class SimRecords {
     }
 
     /** As a leader answers for a reader that is told to begin there. */
-    long find(int partition, LogPlace place) {
-        if (place.end() == LogEdge.EARLIEST) {
+    long find(int partition, SeekTarget place) {
+        if (place.end() == LogStartOrEnd.EARLIEST) {
             return 0;
         }
         List<Long> records = partitions.get(partition);

@@ -1,15 +1,15 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.RangeAssignor;
 import io.lograft.client.assign.RoundRobinAssignor;
-import io.lograft.client.core.group.MemberSettings;
+import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Set;
@@ -50,7 +50,7 @@ final class SimSdkKind implements SimKind {
 
     @Override
     public SimMember member(SimProcess process, SimPlace place) {
-        MemberSettings settings = new MemberSettings(
+        GroupMemberSettings settings = new GroupMemberSettings(
                 place.groupId(),
                 place.instanceId(),
                 place.name(),
@@ -81,7 +81,7 @@ final class SimSdkKind implements SimKind {
         return partitions;
     }
 
-    static List<TopicPartition> assignment(Bytes bytes) {
+    static List<TopicPartition> assignment(OpaqueBytes bytes) {
         return ConsumerProtocol.assignment(bytes.toArray());
     }
 

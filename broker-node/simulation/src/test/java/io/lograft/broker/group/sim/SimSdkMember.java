@@ -1,26 +1,26 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.Bytes;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.CommitResult;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.group.ClassicCall;
-import io.lograft.client.core.group.CommitPoint;
+import io.lograft.client.core.group.ClassicGroupRequest;
+import io.lograft.client.core.group.ConsumerAssignmentChange;
+import io.lograft.client.core.group.GroupMemberCore;
+import io.lograft.client.core.group.GroupMemberEffect;
+import io.lograft.client.core.group.GroupMemberEvent;
+import io.lograft.client.core.group.GroupMemberPort;
+import io.lograft.client.core.group.GroupMemberSettings;
+import io.lograft.client.core.group.GroupMemberStateMachine;
 import io.lograft.client.core.group.GroupOffsets;
-import io.lograft.client.core.group.GroupStep;
-import io.lograft.client.core.group.MemberCore;
-import io.lograft.client.core.group.MemberEffect;
-import io.lograft.client.core.group.MemberEvent;
-import io.lograft.client.core.group.MemberPort;
-import io.lograft.client.core.group.MemberSettings;
-import io.lograft.client.core.group.Membership;
-import io.lograft.client.core.group.TopicSelection;
+import io.lograft.client.core.group.OffsetCommitEntry;
+import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -38,14 +38,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A process that runs the SDK's {@link MemberCore}, and is its port to simulated time, metadata and connections. */
-final class SimSdkMember implements SimMember, MemberPort {
+/**
+ * A process that runs the SDK's {@link GroupMemberCore}, and is its port to simulated time, metadata and connections.
+ */
+final class SimSdkMember implements SimMember, GroupMemberPort {
     private final SimProcess process;
     private final SimPlace place;
-    private final MemberSettings settings;
+    private final GroupMemberSettings settings;
     private final HandoverChecker handovers;
-    private final Membership membership;
-    private final MemberCore member;
+    private final GroupMemberStateMachine membership;
+    private final GroupMemberCore member;
     private final SimApplication application;
 
     private ClusterView view = ClusterView.EMPTY;
@@ -56,13 +58,13 @@ final class SimSdkMember implements SimMember, MemberPort {
 
     private int extraTopics;
 
-    SimSdkMember(SimProcess process, SimPlace place, MemberSettings settings) {
+    SimSdkMember(SimProcess process, SimPlace place, GroupMemberSettings settings) {
         this.process = process;
         this.place = place;
         this.settings = settings;
         this.membership = settings.newMembership(process.name());
         this.handovers = new HandoverChecker(membership, process, place.groupId());
-        this.member = new MemberCore(settings, handovers, this);
+        this.member = new GroupMemberCore(settings, handovers, this);
         this.application = new SimApplication(process, place.groupId(), member, this::isAdded);
     }
 
@@ -81,7 +83,7 @@ final class SimSdkMember implements SimMember, MemberPort {
         for (int i = 0; i < extraTopics; i++) {
             topics.add("extra-" + i);
         }
-        TopicSelection subscription = TopicSelection.toTopics(topics);
+        TopicSubscription subscription = TopicSubscription.toTopics(topics);
         if (!isReading) {
             isReading = true;
             firstCount = (int) view.index();
@@ -143,28 +145,30 @@ final class SimSdkMember implements SimMember, MemberPort {
     // ---- the application
 
     @Override
-    public void addStep(GroupStep step) {
+    public void addStep(ConsumerAssignmentChange step) {
         switch (step) {
-            case GroupStep.Assigned assigned -> application.assign(new TreeMap<>(assigned.partitions()));
-            case GroupStep.Revoked revoked ->
+            case ConsumerAssignmentChange.Assigned assigned -> application.assign(new TreeMap<>(assigned.partitions()));
+            case ConsumerAssignmentChange.Revoked revoked ->
                 application.revoke(revoked.partitions(), givenUp -> {
-                    handovers.expect(new MemberEvent.GaveUp(revoked.stay(), revoked.partitions()), givenUp);
+                    handovers.expect(
+                            new GroupMemberEvent.RevocationCompleted(revoked.incarnation(), revoked.partitions()),
+                            givenUp);
                     if (process.mutation() == GroupMutation.HANDOVER_NOT_HELD) {
                         givenUp.forEach(
                                 partition -> member.awaitStart(partition).accept(-1));
                     }
-                    member.gaveUp(revoked);
+                    member.acknowledgeRevocation(revoked);
                 });
-            case GroupStep.Lost lost
+            case ConsumerAssignmentChange.Lost lost
             when process.mutation() == GroupMutation.LOSS_NOT_TOLD -> member.acknowledgeLoss(lost);
-            case GroupStep.Lost lost -> {
+            case ConsumerAssignmentChange.Lost lost -> {
                 handovers.lost(lost.partitions());
                 application.lose(lost.partitions(), () -> {
                     handovers.lossAcknowledged(lost.partitions());
                     member.acknowledgeLoss(lost);
                 });
             }
-            case GroupStep.Failed failed -> {
+            case ConsumerAssignmentChange.Failed failed -> {
                 GroupChecker.that(
                         failed.failure().code() == ErrorCode.FENCED_INSTANCE_ID,
                         process.name() + " is out: " + failed.failure());
@@ -180,7 +184,7 @@ final class SimSdkMember implements SimMember, MemberPort {
 
     @Override
     public long idleSinceMs() {
-        return MemberEvent.Tick.POLLING;
+        return GroupMemberEvent.Tick.POLLING;
     }
 
     @Override
@@ -192,7 +196,7 @@ final class SimSdkMember implements SimMember, MemberPort {
     public void leave(Runnable then) {
         application.revokeAll(givenUp -> {
             isReading = false;
-            handovers.expect(MemberEvent.Unsubscribed.INSTANCE, givenUp);
+            handovers.expect(GroupMemberEvent.Unsubscribed.INSTANCE, givenUp);
             member.unsubscribe(then);
         });
     }
@@ -210,7 +214,8 @@ final class SimSdkMember implements SimMember, MemberPort {
     }
 
     @Override
-    public void heartbeat(String memberId, MemberEffect.Send send, long timeoutMs, Consumer<MemberEvent> done) {
+    public void heartbeat(
+            String memberId, GroupMemberEffect.Send send, long timeoutMs, Consumer<GroupMemberEvent> done) {
         GroupRequest request = new GroupRequest.ConsumerHeartbeat(
                 place.groupId(),
                 identity(memberId),
@@ -225,13 +230,14 @@ final class SimSdkMember implements SimMember, MemberPort {
         caller(send.number(), timeoutMs, done).ask(request, reply -> {
             if (!(reply instanceof GroupReply.Assigned assigned)) {
                 // It has left.
-                return new MemberEvent.Answered(send.number(), Membership.NO_EPOCH, Set.of(), 1);
+                return new GroupMemberEvent.HeartbeatAccepted(
+                        send.number(), GroupMemberStateMachine.NO_EPOCH, Set.of(), 1);
             }
             tookAll(assigned.memberEpoch(), assigned.assignment());
-            if (send.memberEpoch() == Membership.NO_EPOCH) {
+            if (send.memberEpoch() == GroupMemberStateMachine.NO_EPOCH) {
                 process.mayLoseCoordinator();
             }
-            return new MemberEvent.Answered(
+            return new GroupMemberEvent.HeartbeatAccepted(
                     send.number(), assigned.memberEpoch(), assigned.assignment(), assigned.heartbeatIntervalMs());
         });
     }
@@ -243,16 +249,16 @@ final class SimSdkMember implements SimMember, MemberPort {
 
     /** Sends a request whose outcome is an event of the membership. */
     private interface Caller {
-        void ask(GroupRequest request, Function<GroupReply, MemberEvent> answered);
+        void ask(GroupRequest request, Function<GroupReply, GroupMemberEvent> answered);
     }
 
-    private Caller caller(long number, long timeoutMs, Consumer<MemberEvent> done) {
+    private Caller caller(long number, long timeoutMs, Consumer<GroupMemberEvent> done) {
         return (request, answered) -> process.send(
                 request,
                 timeoutMs,
                 reply -> done.accept(
                         reply instanceof Refused refused
-                                ? new MemberEvent.Refused(number, failure(refused))
+                                ? new GroupMemberEvent.Refused(number, failure(refused))
                                 : answered.apply(reply)));
     }
 
@@ -261,35 +267,36 @@ final class SimSdkMember implements SimMember, MemberPort {
     }
 
     @Override
-    public void call(MemberEffect.Call effect, long timeoutMs, Consumer<MemberEvent> done) {
+    public void call(GroupMemberEffect.Call effect, long timeoutMs, Consumer<GroupMemberEvent> done) {
         long number = effect.number();
-        ClassicCall call = effect.call();
+        ClassicGroupRequest call = effect.call();
         Caller caller = caller(number, timeoutMs, done);
-        if (call instanceof ClassicCall.Join join) {
-            Bytes metadata = Bytes.of(ConsumerProtocol.subscription(join.subscription()));
+        if (call instanceof ClassicGroupRequest.Join join) {
+            OpaqueBytes metadata = OpaqueBytes.of(ConsumerProtocol.subscription(join.subscription()));
             List<GroupRequest.Protocol> protocols = join.assignors().stream()
                     .map(name -> new GroupRequest.Protocol(name, metadata))
                     .toList();
             GroupRequest request = new GroupRequest.Join(
                     place.groupId(), identity(join.memberId()), place.timeouts(), "consumer", protocols);
             caller.ask(request, reply -> joined(number, (GroupReply.Joined) reply));
-        } else if (call instanceof ClassicCall.Sync sync) {
+        } else if (call instanceof ClassicGroupRequest.Sync sync) {
             List<GroupRequest.Assignment> assignments = new ArrayList<>();
             new TreeMap<>(sync.assignments())
-                    .forEach((member, partitions) -> assignments.add(
-                            new GroupRequest.Assignment(member, Bytes.of(ConsumerProtocol.assignment(partitions)))));
+                    .forEach((member, partitions) -> assignments.add(new GroupRequest.Assignment(
+                            member, OpaqueBytes.of(ConsumerProtocol.assignment(partitions)))));
             MemberRef self = new MemberRef(sync.memberId(), place.instanceId(), sync.generation());
             caller.ask(new GroupRequest.Sync(place.groupId(), self, assignments), reply -> {
                 List<TopicPartition> partitions = SimSdkKind.assignment(((GroupReply.Synced) reply).assignment());
                 Set<PartitionId> ids = new TreeSet<>();
                 partitions.forEach(partition -> ids.add(SimTopic.partition(partition.partition())));
                 tookAll(sync.generation(), ids);
-                return new MemberEvent.Synced(number, partitions);
+                return new GroupMemberEvent.Synced(number, partitions);
             });
-        } else if (call instanceof ClassicCall.Heartbeat heartbeat) {
+        } else if (call instanceof ClassicGroupRequest.Heartbeat heartbeat) {
             MemberRef self = new MemberRef(heartbeat.memberId(), place.instanceId(), heartbeat.generation());
-            caller.ask(new GroupRequest.Heartbeat(place.groupId(), self), reply -> new MemberEvent.Accepted(number));
-        } else if (call instanceof ClassicCall.Describe) {
+            caller.ask(
+                    new GroupRequest.Heartbeat(place.groupId(), self), reply -> new GroupMemberEvent.Accepted(number));
+        } else if (call instanceof ClassicGroupRequest.Describe) {
             caller.ask(new GroupRequest.Describe(place.groupId()), reply -> {
                 List<TopicPartition> partitions = new ArrayList<>();
                 ((GroupReply.Described) reply)
@@ -297,15 +304,15 @@ final class SimSdkMember implements SimMember, MemberPort {
                         .members()
                         .forEach(member ->
                                 SimSdkKind.assignment(member.assignment()).forEach(partitions::add));
-                return new MemberEvent.Described(number, partitions);
+                return new GroupMemberEvent.Described(number, partitions);
             });
-        } else if (call instanceof ClassicCall.Leave leave) {
+        } else if (call instanceof ClassicGroupRequest.Leave leave) {
             MemberRef self = new MemberRef(leave.memberId(), place.instanceId(), -1);
-            caller.ask(new GroupRequest.Leave(place.groupId(), self), reply -> new MemberEvent.Accepted(number));
+            caller.ask(new GroupRequest.Leave(place.groupId(), self), reply -> new GroupMemberEvent.Accepted(number));
         }
     }
 
-    private MemberEvent joined(long number, GroupReply.Joined joined) {
+    private GroupMemberEvent joined(long number, GroupReply.Joined joined) {
         process.mayLoseCoordinator();
         Map<String, MemberSubscription> members = new HashMap<>();
         joined.members().forEach(member -> {
@@ -314,7 +321,7 @@ final class SimSdkMember implements SimMember, MemberPort {
             members.put(
                     member.memberId(), member.instanceId().isEmpty() ? told : told.withInstanceId(member.instanceId()));
         });
-        return new MemberEvent.Joined(
+        return new GroupMemberEvent.Joined(
                 number,
                 joined.generationId(),
                 joined.protocolName(),
@@ -333,10 +340,10 @@ final class SimSdkMember implements SimMember, MemberPort {
                 done.accept(null, failure(refused));
                 return;
             }
-            Map<PartitionId, CommitPoint> points = new HashMap<>();
+            Map<PartitionId, OffsetCommitEntry> points = new HashMap<>();
             Map<PartitionId, Long> committedAtMs = new HashMap<>();
             ((GroupReply.Offsets) reply).offsets().forEach((partition, offset) -> {
-                points.put(partition, new CommitPoint(offset.offset(), offset.leaderEpoch(), ""));
+                points.put(partition, new OffsetCommitEntry(offset.offset(), offset.leaderEpoch(), ""));
                 committedAtMs.put(partition, offset.committedAtMs());
             });
             boolean isIgnored = process.mutation() == GroupMutation.OFFSETS_NOT_FETCHED;
@@ -347,7 +354,7 @@ final class SimSdkMember implements SimMember, MemberPort {
     @Override
     public void commit(
             Committer committer,
-            Map<PartitionId, CommitPoint> points,
+            Map<PartitionId, OffsetCommitEntry> points,
             long timeoutMs,
             BiConsumer<Map<PartitionId, Failure>, Failure> done) {
         List<GroupRequest.OffsetCommit> offsets = new ArrayList<>();
@@ -393,7 +400,7 @@ final class SimSdkMember implements SimMember, MemberPort {
 
     @Override
     public boolean isSettled() {
-        return membership.memberEpoch() != Membership.NO_EPOCH && application.isReady();
+        return membership.memberEpoch() != GroupMemberStateMachine.NO_EPOCH && application.isReady();
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.broker.fuzz.RecordBatchFuzz;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.proto.v1.ReplicaAppend;
 import io.lograft.proto.v1.ReplicateResponse;
 
@@ -24,9 +24,12 @@ public final class ReplicationResponseFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
             try (FuzzedBroker broker = new FuzzedBroker()) {
-                deliver(new ReplicaEvent.LeaderStreamOpened(FuzzedBroker.OTHER, StreamKind.IN_SYNC, STREAM), broker);
                 deliver(
-                        new ReplicaEvent.LeaderStreamOpened(FuzzedBroker.OTHER, StreamKind.CATCH_UP, STREAM + 1),
+                        new ReplicaEvent.LeaderStreamOpened(FuzzedBroker.OTHER, ReplicationStreamKind.IN_SYNC, STREAM),
+                        broker);
+                deliver(
+                        new ReplicaEvent.LeaderStreamOpened(
+                                FuzzedBroker.OTHER, ReplicationStreamKind.CATCH_UP, STREAM + 1),
                         broker);
                 for (byte[] message : FuzzedService.split(input)) {
                     if (!deliver(message, broker)) {
@@ -34,7 +37,9 @@ public final class ReplicationResponseFuzz {
                     }
                     broker.settle();
                 }
-                deliver(new ReplicaEvent.LeaderStreamClosed(FuzzedBroker.OTHER, StreamKind.IN_SYNC, STREAM), broker);
+                deliver(
+                        new ReplicaEvent.LeaderStreamClosed(FuzzedBroker.OTHER, ReplicationStreamKind.IN_SYNC, STREAM),
+                        broker);
                 broker.checkLogs();
             }
         });
@@ -48,7 +53,8 @@ public final class ReplicationResponseFuzz {
 
     private static boolean deliver(byte[] message, FuzzedBroker broker) {
         try {
-            StreamMessages.deliver(repaired(ReplicateResponse.parseFrom(message)), STREAM, broker.registry()::deliver);
+            ReplicationMessageDecoder.deliver(
+                    repaired(ReplicateResponse.parseFrom(message)), STREAM, broker.registry()::deliver);
             return true;
         } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
             return false;

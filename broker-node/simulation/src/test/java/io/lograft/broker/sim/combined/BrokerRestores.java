@@ -2,24 +2,24 @@ package io.lograft.broker.sim.combined;
 
 import io.grpc.BindableService;
 import io.lograft.broker.api.remote.BackupServiceApi;
-import io.lograft.broker.api.remote.PointPeers;
-import io.lograft.broker.app.CoordinatedOffsets;
+import io.lograft.broker.api.remote.RestorePointPeerClient;
+import io.lograft.broker.app.OffsetBackupCollector;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.Backups;
-import io.lograft.broker.remote.backup.RestorePoints;
-import io.lograft.broker.remote.backup.SchemaSeries;
-import io.lograft.broker.remote.legacy.ShardBackups;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.RestorePointWriter;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
-import io.lograft.broker.remote.restore.OffsetDelivery;
+import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
+import io.lograft.broker.remote.restore.FormerClusterObjectCleaner;
 import io.lograft.broker.remote.restore.RestoreContext;
-import io.lograft.broker.remote.restore.TakenOverKeys;
 import io.lograft.broker.remote.restore.TopicRestore;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataCommand;
@@ -43,34 +43,34 @@ final class BrokerRestores {
     private static final long LEASE_MS = 10_000;
 
     private final BindableService service;
-    private final RestorePoints points;
+    private final RestorePointWriter points;
     private final SimProcess process;
     private final BrokerSession session;
     private final TopicRestore topics;
     private final ClusterRestore clusters;
 
-    BrokerRestores(CombinedCluster cluster, CombinedBroker broker, GroupCoordinators groups, EventLoop loop) {
+    BrokerRestores(CombinedCluster cluster, CombinedBroker broker, GroupCoordinatorRuntime groups, EventLoop loop) {
 
         this.process = broker.process();
         this.session = process.member().session();
         CombinedRun run = cluster.run();
         Executor work = process.threads().workers("restore", 2);
-        StoreCalls store = broker.store();
+        AsyncObjectStore store = broker.store();
         BackupContext backing =
                 new BackupContext(process.brokerId(), session::image, store, loop, work, broker.tasks());
-        CoordinatedOffsets coordinated =
-                new CoordinatedOffsets(groups::snapshots, broker.queues()::snapshots, session::image);
+        OffsetBackupCollector coordinated =
+                new OffsetBackupCollector(groups::snapshots, broker.queues()::snapshots, session::image);
         PeerCalls peers = process.member().peers();
-        SchemaSeries<RegistryImage> schemas = run.schemas().series(cluster, backing);
+        SchemaBackupWriter<SchemaRegistryImage> schemas = run.schemas().series(cluster, backing);
         schemas.start();
-        ShardBackups legacy =
-                new ShardBackups(backing, coordinated, partitions -> CompletableFuture.completedFuture(Map.of()));
-        Backups backups = new Backups(
+        LegacyOffsetBackupScheduler legacy = new LegacyOffsetBackupScheduler(
+                backing, coordinated, partitions -> CompletableFuture.completedFuture(Map.of()));
+        ClusterBackupRuntime backups = new ClusterBackupRuntime(
                 backing,
-                new RestorePoints.PointSources(
+                new RestorePointWriter.PointSources(
                         session::barrier,
-                        (leader, asked) -> new PointPeers(peers)
-                                .ask(leader, asked)
+                        (leader, asked) -> new RestorePointPeerClient(peers)
+                                .query(leader, asked)
                                 .thenApply(answers -> run.mistake().forPoints(answers, session.image())),
                         schemas),
                 legacy,
@@ -83,7 +83,7 @@ final class BrokerRestores {
         RestoreContext context = new RestoreContext(
                 session::image,
                 session::submit,
-                BucketReader.patient(
+                BucketReader.retrying(
                         run.mistake().forRestores(store, run.objects()), RestoreContext.pauses(loop, work)),
                 loop,
                 work,
@@ -93,13 +93,16 @@ final class BrokerRestores {
                 context,
                 Optional.of(URL),
                 cluster.sim().cleanup(),
-                new OffsetDelivery(broker.shareGroups(), process.member().peers(), context),
+                new CoordinatorOffsetRestorer(
+                        broker.shareGroups(), process.member().peers(), context),
                 (saved, jumpCount) -> run.schemas().restore(cluster, broker, saved, jumpCount));
-        broker.tasks().start(new TakenOverKeys(context, run.remoteSettings().topicDeleteDelayMs() + LEASE_MS));
+        broker.tasks()
+                .start(new FormerClusterObjectCleaner(
+                        context, run.remoteSettings().topicDeleteDelayMs() + LEASE_MS));
         broker.tasks().start(clusters.continuation());
     }
 
-    RestorePoints points() {
+    RestorePointWriter points() {
         return points;
     }
 

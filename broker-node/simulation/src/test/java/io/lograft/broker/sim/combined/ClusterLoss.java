@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -70,8 +70,8 @@ final class ClusterLoss {
         PartitionId partition = partitions.get(world.between(0, partitions.size() - 1));
         List<String> manifests = world.chance(0.3) && !run.ledger().isCompacted(partition)
                 ? List.of(lost.image().remote().log(partition).manifestKey())
-                : run.keys(RemoteKeys.ofPartition(lost.clusterId(), partition)).stream()
-                        .filter(key -> key.endsWith(RemoteKeys.MANIFEST))
+                : run.keys(RemoteObjectKeys.ofPartition(lost.clusterId(), partition)).stream()
+                        .filter(key -> key.endsWith(RemoteObjectKeys.MANIFEST))
                         .toList();
         world.trace(() -> "LOST " + manifests);
         run.tally().count(Tally.Event.MANIFEST_LOST);

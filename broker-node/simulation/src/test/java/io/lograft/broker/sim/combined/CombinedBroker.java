@@ -2,67 +2,67 @@ package io.lograft.broker.sim.combined;
 
 import io.grpc.BindableService;
 import io.lograft.broker.api.group.GroupServiceApi;
-import io.lograft.broker.api.queue.CommittedRedrives;
-import io.lograft.broker.api.queue.QueueFacts;
-import io.lograft.broker.api.queue.QueueRedrives;
+import io.lograft.broker.api.queue.QueueRedriveHandler;
 import io.lograft.broker.api.queue.QueueServiceApi;
-import io.lograft.broker.app.CoordinatedOffsets;
-import io.lograft.broker.app.member.ClusterMember;
-import io.lograft.broker.app.member.ImageFacts;
-import io.lograft.broker.budget.GroupBudget;
-import io.lograft.broker.cluster.BlockProducerIds;
+import io.lograft.broker.api.queue.QueueSettingsView;
+import io.lograft.broker.api.queue.RedriveOffsetCommitter;
+import io.lograft.broker.app.OffsetBackupCollector;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.app.member.MetadataImageLookup;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
+import io.lograft.broker.cluster.ProducerIdBlockAllocator;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
-import io.lograft.broker.group.runtime.GroupCoordinators;
-import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
-import io.lograft.broker.queue.runtime.QueueLeaders;
-import io.lograft.broker.queue.runtime.QueueSettings;
-import io.lograft.broker.queue.runtime.RedriveSteps;
-import io.lograft.broker.queue.service.DeadLetterGuard;
-import io.lograft.broker.queue.service.DeadLetterTopics;
-import io.lograft.broker.queue.service.QueueNames;
-import io.lograft.broker.queue.service.ShareGroups;
-import io.lograft.broker.remote.backup.LedParts;
-import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
+import io.lograft.broker.queue.runtime.QueueSettingsResolver;
+import io.lograft.broker.queue.runtime.RedriveStepExecutor;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
+import io.lograft.broker.queue.service.QueueExistenceChecker;
+import io.lograft.broker.queue.service.ShareGroupService;
+import io.lograft.broker.remote.backup.RestorePointQueryHandler;
+import io.lograft.broker.remote.read.RemoteLogReader;
 import io.lograft.broker.remote.restore.BucketLease;
-import io.lograft.broker.remote.runtime.RemoteContext;
-import io.lograft.broker.remote.runtime.RemoteLogs;
-import io.lograft.broker.remote.runtime.Uploads;
-import io.lograft.broker.remote.store.BytePace;
-import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.runtime.RemoteLogScheduler;
+import io.lograft.broker.remote.runtime.RemoteStorageContext;
+import io.lograft.broker.remote.runtime.RemoteUploadQueue;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.LeadershipBarrier;
-import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.TopicChanges;
-import io.lograft.broker.service.offset.LeaderOffsets;
-import io.lograft.broker.service.offset.OffsetFinding;
-import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.offset.OffsetLookupQuery;
+import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.FetchOffsetValidator;
+import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadJudge;
-import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.sim.SimProcess;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transaction.TransactionSettings;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -87,25 +87,25 @@ final class CombinedBroker {
 
     private final CombinedRun run;
     private final SimProcess process;
-    private final ClusterMember member;
+    private final BrokerReplicationStack member;
     private final BrokerSession session;
-    private final ImageFacts facts;
-    private final LeadershipBarrier barrier;
+    private final MetadataImageLookup facts;
+    private final FreshMetadataBarrier barrier;
     private final Map<InternalTopic, CoordinatorTopic> internalTopics = new EnumMap<>(InternalTopic.class);
-    private final StoreCalls store;
+    private final AsyncObjectStore store;
     private final EventLoop remoteLoop;
     private final ClusterTaskRunner tasks;
-    private final RemoteLogs uploads;
-    private final ProduceIntake.Environment intakes;
-    private final LeaderOffsets offsets;
+    private final RemoteLogScheduler uploads;
+    private final ProduceBatchDispatcher.Environment intakes;
+    private final LeaderOffsetLookup offsets;
     private final PartitionReader reader;
-    private final BlockProducerIds producerIds;
+    private final ProducerIdBlockAllocator producerIds;
     private final EventLoopGroup loops;
-    private final GroupCoordinators groupCoordinators;
-    private final GroupCoordination groups;
-    private final TransactionCoordinators transactionCoordinators;
-    private final TransactionCoordination transactions;
-    private final QueueLeaders queues;
+    private final GroupCoordinatorRuntime groupCoordinators;
+    private final GroupCoordinatorService groups;
+    private final TransactionCoordinatorRuntime transactionCoordinators;
+    private final TransactionCoordinatorService transactions;
+    private final BrokerQueueService queues;
     private final BrokerRestores restores;
 
     CombinedBroker(CombinedCluster cluster, SimProcess process) {
@@ -113,7 +113,7 @@ final class CombinedBroker {
         this.process = process;
         member = process.member();
         session = member.session();
-        facts = new ImageFacts(session::image);
+        facts = new MetadataImageLookup(session::image);
         barrier = () -> session.barrier().thenAccept(index -> {});
 
         remoteLoop = process.threads().loop("remote", member.clocks());
@@ -128,16 +128,23 @@ final class CombinedBroker {
         store = lease.guard(run.bucket().callsOf(process));
         loops = process.threads().loops("coordinator", 1, member.clocks());
         uploads = startUploads();
-        RemoteReads remote = new RemoteReads(store, CACHE_BYTES, BytePace.unlimited(), remoteLoop);
-        intakes = new ProduceIntake.Environment(member.registry(), facts, loops);
-        offsets = new LeaderOffsets(member.registry(), facts, barrier, partition -> process::serve, remote.times());
+        RemoteLogReader remote =
+                new RemoteLogReader(store, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), remoteLoop);
+        intakes = new ProduceBatchDispatcher.Environment(member.registry(), facts, loops);
+        offsets =
+                new LeaderOffsetLookup(member.registry(), facts, barrier, partition -> process::serve, remote.times());
         reader = new PartitionReader(
-                member.registry(), facts, new ReadJudge(facts, barrier), offsets, remote, ReadBuffers.unpooled());
-        producerIds = new BlockProducerIds(process.brokerId(), session);
+                member.registry(),
+                facts,
+                new FetchOffsetValidator(facts, barrier),
+                offsets,
+                remote,
+                ReadBuffers.unpooled());
+        producerIds = new ProducerIdBlockAllocator(process.brokerId(), session);
         groupCoordinators = groupCoordinators();
-        groups = new GroupCoordination(groupCoordinators, topic(InternalTopic.OFFSETS), barrier);
+        groups = new GroupCoordinatorService(groupCoordinators, topic(InternalTopic.OFFSETS), barrier);
         transactionCoordinators = transactionCoordinators();
-        transactions = new TransactionCoordination(
+        transactions = new TransactionCoordinatorService(
                 transactionCoordinators, groupCoordinators, member.registry(), producerIds::next, session::image);
         queues = queueLeaders();
         restores = new BrokerRestores(cluster, this, groupCoordinators, remoteLoop);
@@ -148,72 +155,73 @@ final class CombinedBroker {
         return tasks;
     }
 
-    StoreCalls store() {
+    AsyncObjectStore store() {
         return store;
     }
 
-    private RemoteLogs startUploads() {
-        RemoteContext context = new RemoteContext(
+    private RemoteLogScheduler startUploads() {
+        RemoteStorageContext context = new RemoteStorageContext(
                 () -> new BrokerRef(process.brokerId(), session.brokerEpoch()),
                 session::image,
                 session::submit,
                 member.registry(),
                 store,
                 remoteLoop,
-                process.threads().workers("upload-read", Uploads.RUNNING_MAX),
+                process.threads().workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
                 run.world()::nextLong);
-        RemoteLogs logs = new RemoteLogs(context, run.remoteSettings(), partition -> Interceptor.none());
+        RemoteLogScheduler logs =
+                new RemoteLogScheduler(context, run.remoteSettings(), partition -> StateMachineInterceptor.none());
         logs.start(tasks);
         return logs;
     }
 
-    LedParts ledParts(CoordinatedOffsets coordinated) {
-        return new LedParts(session::image, coordinated, offsets, member.registry(), uploads);
+    RestorePointQueryHandler ledParts(OffsetBackupCollector coordinated) {
+        return new RestorePointQueryHandler(session::image, coordinated, offsets, member.registry(), uploads);
     }
 
-    private GroupCoordinators groupCoordinators() {
-        GroupCoordinators made = new GroupCoordinators(
+    private GroupCoordinatorRuntime groupCoordinators() {
+        GroupCoordinatorRuntime made = new GroupCoordinatorRuntime(
                 loops,
-                member.clocks()::isSound,
+                member.clocks()::isTrusted,
                 session::image,
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> kind == GroupKind.SHARE ? new ShareGroup(groupId) : new ClassicGroup(groupId),
                 (user, topic) -> true,
-                GroupBudget.unlimited());
+                GroupCoordinatorMemoryBudget.unlimited());
         member.registry().watch(made);
         session.addListener(made::imageChanged);
         return made;
     }
 
-    private TransactionCoordinators transactionCoordinators() {
-        return TransactionCoordinators.attach(
-                new TransactionCoordinators.Cluster(
+    private TransactionCoordinatorRuntime transactionCoordinators() {
+        return TransactionCoordinatorRuntime.attach(
+                new TransactionCoordinatorRuntime.Cluster(
                         process.brokerId(),
                         session::image,
                         barrier::pass,
                         member.peers(),
                         topic(InternalTopic.TRANSACTIONS),
                         topic(InternalTopic.OFFSETS)),
-                new TransactionCoordinators.Local(
+                new TransactionCoordinatorRuntime.Local(
                         member.registry(),
                         member.coordinatorPort(),
                         groupCoordinators,
                         loops,
-                        member.clocks()::isSound),
+                        member.clocks()::isTrusted),
                 TransactionSettings.DEFAULT);
     }
 
-    private QueueLeaders queueLeaders() {
-        QueueLeaders made = QueueLeaders.attach(
-                new QueueLeaders.Cluster(
+    private BrokerQueueService queueLeaders() {
+        BrokerQueueService made = BrokerQueueService.attach(
+                new BrokerQueueService.Cluster(
                         process.brokerId(),
                         session::image,
                         member.peers(),
                         topic(InternalTopic.QUEUES),
-                        QueueNames.of(groups, topic(InternalTopic.OFFSETS)),
+                        QueueExistenceChecker.of(groups, topic(InternalTopic.OFFSETS)),
                         deadLetterTopics()::topicAdded),
-                new QueueLeaders.Local(intakes, reader, offsets, loops, QUEUE_BYTES),
-                new QueueSettings(setting -> Optional.empty()));
+                new BrokerQueueService.Local(intakes, reader, offsets, loops, QUEUE_BYTES),
+                new QueueSettingsResolver(setting -> Optional.empty()));
         session.addListener(made::imageChanged);
         return made;
     }
@@ -234,7 +242,7 @@ final class CombinedBroker {
     }
 
     /** A new topic gets an id and a placement from the seed, as the broker's own are not repeatable. */
-    CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         return session.submit(
                 command instanceof MetadataCommand.CreateTopic create
                         ? new MetadataCommand.CreateTopic(
@@ -260,10 +268,10 @@ final class CombinedBroker {
                 new GroupServiceApi(groupCoordinators, groups, state, facts),
                 new QueueServiceApi(
                         shareGroups(),
-                        new QueueFacts(state, settings()),
+                        new QueueSettingsView(state, settings()),
                         this::submit,
-                        new DeadLetterGuard(deadLetterTopics(), queues),
-                        new QueueRedrives(queues, barrier, redriveGroup()),
+                        new DeadLetterTopicAuthorizer(deadLetterTopics(), queues),
+                        new QueueRedriveHandler(queues, barrier, redriveGroup()),
                         loops));
     }
 
@@ -271,9 +279,11 @@ final class CombinedBroker {
         return new SettingSources(process.brokerId(), Map.of());
     }
 
-    private DeadLetterTopics deadLetterTopics() {
-        return new DeadLetterTopics(
-                session::image, settings(), new TopicChanges(this::submit, TopicDefaults.STANDARD, session::image));
+    private DeadLetterTopicProvisioner deadLetterTopics() {
+        return new DeadLetterTopicProvisioner(
+                session::image,
+                settings(),
+                new TopicAdminService(this::submit, TopicDefaults.STANDARD, session::image));
     }
 
     private record OwnState(BrokerId self, BrokerSession session) implements ClusterState {
@@ -307,7 +317,7 @@ final class CombinedBroker {
             ByteBuffer bytes,
             Optional<TransactionalWrite.Records> transaction) {
         CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
-        ProduceIntake.Batch batch = new ProduceIntake.Batch(
+        ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
                 partition,
                 bytes,
                 RequiredAcks.ALL,
@@ -316,27 +326,28 @@ final class CombinedBroker {
                 SentSequences.NONE,
                 Optional.empty(),
                 transaction);
-        new ProduceIntake(intakes, 0, () -> {}).accept(batch, (outcome, appendTimeMs) -> answer.complete(outcome));
+        new ProduceBatchDispatcher(intakes, 0, () -> {})
+                .accept(batch, (outcome, appendTimeMs) -> answer.complete(outcome));
         return answer;
     }
 
-    CompletableFuture<Fetched> fetch(PartitionId partition, ReadStart start) {
+    CompletableFuture<Fetched> fetch(PartitionId partition, FetchStartPosition start) {
         return Fetched.by(reader, partition, start, process::serve);
     }
 
     /** The partition's end, as a client would be told it. */
-    CompletableFuture<OffsetFinding> end(PartitionId partition, int leaderEpoch) {
-        return offsets.find(new OffsetQuestion(partition, leaderEpoch, new OffsetQuestion.Position.Latest()));
+    CompletableFuture<OffsetLookupResult> end(PartitionId partition, int leaderEpoch) {
+        return offsets.find(new OffsetLookupQuery(partition, leaderEpoch, new OffsetLookupQuery.Position.Latest()));
     }
 
     /** One call of a redrive. */
     CompletableFuture<RedriveOutcome> redrive(String queue, TopicImage letters, Optional<RedriveCursor> resume) {
-        RedriveSteps steps = run.mistake().forRedrives(queues.redriveSteps(queue, barrier, redriveGroup()));
+        RedriveStepExecutor steps = run.mistake().forRedrives(queues.redriveSteps(queue, barrier, redriveGroup()));
         return queues.redrive(queue, letters, resume, steps);
     }
 
-    private CommittedRedrives redriveGroup() {
-        return new CommittedRedrives(groups, member.peers());
+    private RedriveOffsetCommitter redriveGroup() {
+        return new RedriveOffsetCommitter(groups, member.peers());
     }
 
     /** Empty while there is no controller. */
@@ -344,20 +355,20 @@ final class CombinedBroker {
         return producerIds.next().handle((id, failure) -> Optional.ofNullable(id));
     }
 
-    GroupCoordination groups() {
+    GroupCoordinatorService groups() {
         return groups;
     }
 
-    TransactionCoordination transactions() {
+    TransactionCoordinatorService transactions() {
         return transactions;
     }
 
-    QueueLeaders queues() {
+    BrokerQueueService queues() {
         return queues;
     }
 
-    ShareGroups shareGroups() {
-        return new ShareGroups(groups, queues);
+    ShareGroupService shareGroups() {
+        return new ShareGroupService(groups, queues);
     }
 
     BrokerRestores restores() {

@@ -1,10 +1,10 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.broker.remote.restore.RestoreFailures;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.service.read.ReadStart;
+import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.sim.SimClientLink;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
@@ -93,7 +93,7 @@ final class CombinedClient {
                 await(process, outcome, answer);
             } else if (outcome.isCompletedExceptionally()) {
                 Throwable failure = outcome.exceptionNow();
-                RefusedException refusal = RestoreFailures.of(failure)
+                RequestFailedException refusal = RestoreFailures.of(failure)
                         .orElseThrow(() -> new IllegalStateException("an operator's call has failed", failure));
                 world.trace(() -> "the operator is told: " + refusal.getMessage());
                 answer.accept(Optional.empty());
@@ -120,11 +120,11 @@ final class CombinedClient {
             cluster.after(0, () -> answer.accept(Optional.empty()));
             return;
         }
-        ReadStart start = new ReadStart(
+        FetchStartPosition start = new FetchStartPosition(
                 offset,
                 cluster.leaderEpoch(partition.id()).orElseThrow(),
                 lastReadEpoch,
-                ReadStart.Style.STREAM,
+                FetchStartPosition.Style.STREAM,
                 Isolation.COMMITTED);
         this.<Fetched>toLeader(partition.id(), (broker, at) -> broker.fetch(partition.id(), start), reply -> {
             world.trace(() -> "a read of " + partition + " at " + offset + " -> " + reply);

@@ -6,9 +6,9 @@ import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.SimTenant;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -122,7 +122,10 @@ final class CombinedCluster implements SimTenant {
 
     /** Returns false if there is no controller, or if it refuses. */
     boolean administer(MetadataCommand command) {
-        return sim.quorum().administer(command).filter(CommandReply::isOk).isPresent();
+        return sim.quorum()
+                .administer(command)
+                .filter(MetadataCommandReply::isOk)
+                .isPresent();
     }
 
     /** The metadata as the quorum has them. */

@@ -1,15 +1,15 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.queue.DeadRecord;
-import io.lograft.broker.queue.Letter;
+import io.lograft.broker.queue.DeadRecordReference;
+import io.lograft.broker.queue.ParsedDeadLetter;
 import io.lograft.broker.queue.redrive.RedriveEvent;
-import io.lograft.broker.queue.runtime.RedriveSteps;
-import io.lograft.broker.remote.format.RemoteKeys;
-import io.lograft.broker.remote.point.PointDraft;
+import io.lograft.broker.queue.runtime.RedriveStepExecutor;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.point.RestorePointBuilder;
+import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
@@ -81,30 +81,31 @@ enum CombinedMistake {
     }
 
     /** The store as a restore sees it. */
-    StoreCalls forRestores(StoreCalls real, MemoryStore objects) {
+    AsyncObjectStore forRestores(AsyncObjectStore real, MemoryStore objects) {
         return this == LOST_MANIFEST_TAKEN_FOR_EMPTY ? new WithoutUnlistedObjects(real, objects) : real;
     }
 
     /** The leaders' answers as the writer of restore points sees them. */
-    List<PointDraft.PartAnswer> forPoints(List<PointDraft.PartAnswer> real, ClusterImage image) {
+    List<RestorePointBuilder.PartitionResponse> forPoints(
+            List<RestorePointBuilder.PartitionResponse> real, ClusterImage image) {
         if (this != POINT_AWAITS_NO_RESULTS) {
             return real;
         }
         return real.stream()
                 .map(answer -> image.nameOf(answer.partition()).startsWith(CombinedTopics.RESULTS)
-                        ? new PointDraft.PartAnswer(answer.partition(), List.of(), Set.of(), 0, 0, 0)
+                        ? new RestorePointBuilder.PartitionResponse(answer.partition(), List.of(), Set.of(), 0, 0, 0)
                         : answer)
                 .toList();
     }
 
     /** The steps of a redrive. */
-    RedriveSteps forRedrives(RedriveSteps real) {
+    RedriveStepExecutor forRedrives(RedriveStepExecutor real) {
         if (this != LETTERS_NAME_ONLY_THE_OFFSET) {
             return real;
         }
         return step -> real.run(step)
-                .thenApply(event -> event instanceof RedriveEvent.LettersRead read
-                        ? new RedriveEvent.LettersRead(
+                .thenApply(event -> event instanceof RedriveEvent.DeadLettersRead read
+                        ? new RedriveEvent.DeadLettersRead(
                                 read.letters().stream()
                                         .map(CombinedMistake::withoutEvidence)
                                         .toList(),
@@ -113,25 +114,26 @@ enum CombinedMistake {
                         : event);
     }
 
-    private static Letter withoutEvidence(Letter letter) {
-        DeadRecord bare = new DeadRecord(letter.record().offset(), Optional.empty());
-        return new Letter(letter.place(), letter.topic(), letter.partition(), bare);
+    private static ParsedDeadLetter withoutEvidence(ParsedDeadLetter letter) {
+        DeadRecordReference bare = new DeadRecordReference(letter.record().offset(), Optional.empty());
+        return new ParsedDeadLetter(letter.position(), letter.topic(), letter.partition(), bare);
     }
 
     /** Lists the objects of a partition only if it has a manifest. */
-    private record WithoutUnlistedObjects(StoreCalls real, MemoryStore objects) implements StoreCalls {
+    private record WithoutUnlistedObjects(AsyncObjectStore real, MemoryStore objects) implements AsyncObjectStore {
         @Override
         public CompletableFuture<List<ObjectStore.Listed>> list(String prefix, String afterKey) {
             return real.list(prefix, afterKey)
                     .thenApply(listed -> listed.stream()
-                            .filter(object -> RemoteKeys.parse(object.key()).isEmpty() || hasManifest(object.key()))
+                            .filter(object ->
+                                    RemoteObjectKeys.parse(object.key()).isEmpty() || hasManifest(object.key()))
                             .toList());
         }
 
         private boolean hasManifest(String key) {
             String directory = key.substring(0, key.lastIndexOf('/') + 1);
             return objects.objects.keySet().stream()
-                    .anyMatch(other -> other.startsWith(directory) && other.endsWith(RemoteKeys.MANIFEST));
+                    .anyMatch(other -> other.startsWith(directory) && other.endsWith(RemoteObjectKeys.MANIFEST));
         }
 
         @Override

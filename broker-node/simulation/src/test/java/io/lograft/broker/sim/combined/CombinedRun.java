@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.remote.RemoteLimits;
-import io.lograft.broker.remote.runtime.RemoteLogs;
+import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.runtime.RemoteLogScheduler;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.sim.tiering.SimBucket;
 import io.lograft.broker.sim.world.Invariant;
@@ -24,7 +24,7 @@ final class CombinedRun {
 
     private final MemoryStore objects = new MemoryStore();
     private final SimBucket bucket;
-    private final RemoteLogs.Settings remoteSettings;
+    private final RemoteLogScheduler.Settings remoteSettings;
     private final Ledger ledger;
     private final CombinedTopics topics;
     private final SchemaUsers schemas;
@@ -40,8 +40,8 @@ final class CombinedRun {
         this.mistake = mistake;
         this.bucket = new SimBucket(world, objects, key -> {}, key -> {});
         // Objects and pages are small, so that a run has many.
-        this.remoteSettings = new RemoteLogs.Settings(
-                new RemoteLimits(
+        this.remoteSettings = new RemoteLogScheduler.Settings(
+                new RemoteLogLimits(
                         world.between(1_500, 6_000),
                         world.between(2, 6),
                         world.between(200, 3_000),
@@ -183,7 +183,7 @@ final class CombinedRun {
         return bucket;
     }
 
-    RemoteLogs.Settings remoteSettings() {
+    RemoteLogScheduler.Settings remoteSettings() {
         return remoteSettings;
     }
 

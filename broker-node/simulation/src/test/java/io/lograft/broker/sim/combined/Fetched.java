@@ -1,10 +1,10 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.ReadCursor;
-import io.lograft.broker.service.read.ReadStart;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -23,12 +23,12 @@ record Fetched(
         int lastEpoch,
         long lastStableOffset,
         long highWatermark,
-        Optional<FetchVerdict.Refused> refusal) {
+        Optional<FetchDecision.Refused> refusal) {
     private static final int BYTES_MAX = 2_000;
 
     /** Waits for the verdict and for a download, but not for new records. */
     static CompletableFuture<Fetched> by(
-            PartitionReader reader, PartitionId partition, ReadStart start, Executor loop) {
+            PartitionReader reader, PartitionId partition, FetchStartPosition start, Executor loop) {
         Read read = new Read(start);
         read.cursor = reader.open(partition, start, loop, read::proceed);
         read.proceed();
@@ -36,23 +36,23 @@ record Fetched(
     }
 
     private static final class Read {
-        private final ReadStart start;
+        private final FetchStartPosition start;
         private final CompletableFuture<Fetched> answer = new CompletableFuture<>();
         private ReadCursor cursor;
         private long nextOffset;
         private int lastEpoch;
 
-        Read(ReadStart start) {
+        Read(FetchStartPosition start) {
             this.start = start;
             this.nextOffset = start.offset();
             this.lastEpoch = start.lastReadEpoch();
         }
 
         void proceed() {
-            if (answer.isDone() || !cursor.isJudged()) {
+            if (answer.isDone() || !cursor.isValidated()) {
                 return;
             }
-            List<SeenRecord> records = cursor.look() ? read() : List.of();
+            List<SeenRecord> records = cursor.poll() ? read() : List.of();
             if (nextOffset > start.offset() || cursor.refusal().isPresent() || !cursor.isBehind()) {
                 cursor.close();
                 answer.complete(new Fetched(

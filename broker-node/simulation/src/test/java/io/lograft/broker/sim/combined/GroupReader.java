@@ -3,7 +3,7 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -152,7 +152,7 @@ final class GroupReader {
         });
     }
 
-    private void refused(Place place, FetchVerdict.Refused refused) {
+    private void refused(Place place, FetchDecision.Refused refused) {
         if (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE
                 && place.offset() < run.ledger().start(place.partition().id())) {
             run.tally().count(Tally.Event.READER_OVERTAKEN_BY_RETENTION);

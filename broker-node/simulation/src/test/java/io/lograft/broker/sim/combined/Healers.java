@@ -11,8 +11,8 @@ import io.lograft.broker.balance.runtime.BalancerRuntime;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
@@ -93,14 +93,14 @@ final class Healers implements CombinedPart {
         }
 
         @Override
-        public CompletableFuture<CommandReply> submit(MetadataCommand command) {
-            Optional<CommandReply> reply = cluster.sim().quorum().administer(command);
+        public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
+            Optional<MetadataCommandReply> reply = cluster.sim().quorum().administer(command);
             if (command instanceof MetadataCommand.MoveReplicas
-                    && reply.filter(CommandReply::isOk).isPresent()) {
+                    && reply.filter(MetadataCommandReply::isOk).isPresent()) {
                 run.tally().count(Tally.Event.REPLICAS_HEALED);
             }
             return completedFuture(
-                    reply.orElse(CommandReply.refused(ErrorCode.NOT_CONTROLLER, "there is no controller")));
+                    reply.orElse(MetadataCommandReply.refused(ErrorCode.NOT_CONTROLLER, "there is no controller")));
         }
 
         @Override

@@ -1,10 +1,10 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
@@ -49,11 +49,13 @@ final class JobWorker {
     private QueueWorker session(CombinedBroker broker) {
         return sessions.computeIfAbsent(
                 broker.process(),
-                absent -> broker.queues().open(QueueWork.QUEUE, member, WorkerKind.KAFKA, QueueWorker.Listener.NONE));
+                absent -> broker.queues()
+                        .open(QueueWork.QUEUE, member, QueueWorkerKind.KAFKA, QueueWorker.Listener.NONE));
     }
 
     private void acquire(Incarnation partition) {
-        Demand demand = new Demand(List.of(partition.id()), world.between(1, 20), 1 << 20, true, 50);
+        QueueAcquireRequest demand =
+                new QueueAcquireRequest(List.of(partition.id()), world.between(1, 20), 1 << 20, true, 50);
         client.<List<SeenRecord>>toLeader(
                 partition.id(),
                 (broker, at) -> session(broker).acquire(demand).thenApply(answer -> delivered(broker, answer)),
@@ -69,13 +71,13 @@ final class JobWorker {
     }
 
     /** A process that has lost its power may finish its step, but sends nothing. */
-    private List<SeenRecord> delivered(CombinedBroker broker, List<Acquired> answer) {
+    private List<SeenRecord> delivered(CombinedBroker broker, List<QueueAcquireResult> answer) {
         List<SeenRecord> records = new ArrayList<>();
-        for (Acquired acquired : broker.process().isAlive() ? answer : List.<Acquired>of()) {
-            world.trace(() -> member + " at broker " + broker.process().id() + " gets " + acquired.spans() + " "
+        for (QueueAcquireResult acquired : broker.process().isAlive() ? answer : List.<QueueAcquireResult>of()) {
+            world.trace(() -> member + " at broker " + broker.process().id() + " gets " + acquired.ranges() + " "
                     + acquired.error() + " " + acquired.message());
             for (SeenRecord record : SeenRecord.in(acquired.batches(), header -> true)) {
-                if (acquired.spans().stream()
+                if (acquired.ranges().stream()
                         .anyMatch(span -> span.first() <= record.offset() && record.offset() <= span.last())) {
                     jobs.delivered(cluster, acquired.partition(), record);
                     records.add(record);
@@ -96,36 +98,36 @@ final class JobWorker {
     }
 
     private void settle(Incarnation partition, List<SeenRecord> records) {
-        List<Settlement> settlements = new ArrayList<>();
+        List<QueueSettlement> settlements = new ArrayList<>();
         List<SeenRecord> accepted = new ArrayList<>();
         for (SeenRecord record : records) {
-            Settlement.Kind kind = verdict();
-            settlements.add(new Settlement(record.offset(), record.offset(), kind));
-            if (kind == Settlement.Kind.ACCEPT) {
+            QueueSettlement.Kind kind = verdict();
+            settlements.add(new QueueSettlement(record.offset(), record.offset(), kind));
+            if (kind == QueueSettlement.Kind.ACCEPT) {
                 jobs.accepted(record);
                 accepted.add(record);
-            } else if (kind == Settlement.Kind.REJECT) {
+            } else if (kind == QueueSettlement.Kind.REJECT) {
                 jobs.rejected(cluster, record);
             }
         }
-        client.<Settled>toLeader(
+        client.<QueueSettleResult>toLeader(
                 partition.id(),
                 (broker, at) -> cluster.has(partition)
                         ? session(broker).settle(partition.id(), settlements)
                         : new CompletableFuture<>(),
                 reply -> {
                     world.trace(() -> member + " settles " + settlements + " in " + partition + " -> " + reply);
-                    if (reply.equals(Optional.of(Settled.OK))) {
+                    if (reply.equals(Optional.of(QueueSettleResult.OK))) {
                         accepted.forEach(record -> jobs.confirmed(cluster, record));
                     }
                     next();
                 });
     }
 
-    private Settlement.Kind verdict() {
+    private QueueSettlement.Kind verdict() {
         if (cluster.isHealed() || world.chance(0.75)) {
-            return Settlement.Kind.ACCEPT;
+            return QueueSettlement.Kind.ACCEPT;
         }
-        return world.chance(0.5) ? Settlement.Kind.REJECT : Settlement.Kind.RETRY;
+        return world.chance(0.5) ? QueueSettlement.Kind.REJECT : QueueSettlement.Kind.RETRY;
     }
 }

@@ -2,9 +2,9 @@ package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueReport;
-import io.lograft.broker.service.read.ReadStart;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.MirrorProgress;
@@ -122,8 +122,12 @@ final class MirrorChecker {
             }
             return;
         }
-        ReadStart start = new ReadStart(
-                offset, cluster.leaderEpoch(id).orElseThrow(), -1, ReadStart.Style.STREAM, Isolation.COMMITTED);
+        FetchStartPosition start = new FetchStartPosition(
+                offset,
+                cluster.leaderEpoch(id).orElseThrow(),
+                -1,
+                FetchStartPosition.Style.STREAM,
+                Isolation.COMMITTED);
         client.<Fetched>toLeader(id, (broker, at) -> broker.fetch(id, start), reply -> {
             reply.ifPresent(fetched -> fetched.records().forEach(record -> found.put(record.offset(), record.value())));
             long next = reply.map(Fetched::nextOffset).orElse(offset);
@@ -153,9 +157,9 @@ final class MirrorChecker {
     }
 
     private void checkQueue(PartitionId input, boolean isPromoted) {
-        client.<QueueReport>toLeader(
+        client.<QueueAdminResult>toLeader(
                 input,
-                (broker, at) -> broker.queues().command(source.queue, input, new QueueCommand.Describe()),
+                (broker, at) -> broker.queues().command(source.queue, input, new QueueAdminCommand.Describe()),
                 reply -> {
                     if (reply.filter(report -> !report.error().isRetriable()).isEmpty()) {
                         cluster.after(200, () -> checkQueue(input, isPromoted));

@@ -2,11 +2,11 @@ package io.lograft.broker.sim.combined;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorFetchResult;
+import io.lograft.broker.mirror.MirrorPartitionCore;
 import io.lograft.broker.mirror.ModelSource;
-import io.lograft.broker.mirror.PartitionCopy;
-import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;
@@ -63,41 +63,43 @@ final class MirrorConnection implements SourceCluster {
     }
 
     @Override
-    public CompletableFuture<SourceView> view() {
+    public CompletableFuture<SourceClusterMetadata> view() {
         return ask(source::view);
     }
 
     @Override
-    public CompletableFuture<SourceView> view(Collection<String> topics) {
+    public CompletableFuture<SourceClusterMetadata> view(Collection<String> topics) {
         return ask(() -> {
-            SourceView view = source.view();
+            SourceClusterMetadata view = source.view();
             view.topics().keySet().retainAll(topics);
             return view;
         });
     }
 
     @Override
-    public CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(
+    public CompletableFuture<Map<TopicPartition, MirrorFetchResult>> fetch(
             int broker, List<Read> reads, int waitMs, int bytesMax) {
         return ask(waitMs, () -> {
                     boolean isThrottled = world.chance(THROTTLE_CHANCE);
                     return answers(
                             reads,
                             read -> isThrottled
-                                    ? new SourceAnswer.Throttled()
+                                    ? new MirrorFetchResult.Throttled()
                                     : source.log(read.partition())
                                             .fetch(
-                                                    new PartitionCopy.Place(read.offset(), read.lastEpoch()),
+                                                    new MirrorPartitionCore.FetchPosition(
+                                                            read.offset(), read.lastEpoch()),
                                                     world.between(1, 20)));
                 })
                 .exceptionally(failure -> answers(
                         reads,
-                        read -> new SourceAnswer.Unavailable(
+                        read -> new MirrorFetchResult.Unavailable(
                                 MirrorFailures.of(failure).getMessage())));
     }
 
-    private static Map<TopicPartition, SourceAnswer> answers(List<Read> reads, Function<Read, SourceAnswer> answer) {
-        Map<TopicPartition, SourceAnswer> answers = new TreeMap<>();
+    private static Map<TopicPartition, MirrorFetchResult> answers(
+            List<Read> reads, Function<Read, MirrorFetchResult> answer) {
+        Map<TopicPartition, MirrorFetchResult> answers = new TreeMap<>();
         reads.forEach(read -> answers.put(read.partition(), answer.apply(read)));
         return answers;
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.GroupReply;
@@ -14,12 +14,12 @@ import io.lograft.broker.mirror.runtime.MirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.broker.transport.Destination;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress.Attempt;
 import io.lograft.metadata.command.TopicDefaults;
@@ -71,7 +71,7 @@ final class MirrorHost implements MirrorPeers {
                 new MirrorContext(
                         address -> part.connect(),
                         new MirrorMetadataClient(new State(process.brokerId(), session), this::submit),
-                        new MirrorTargetLogs(process.member().registry(), ReadSource.LOCAL),
+                        new MirrorTargetLogs(process.member().registry(), FetchBatchSource.LOCAL),
                         this,
                         null,
                         SETTINGS,
@@ -93,7 +93,7 @@ final class MirrorHost implements MirrorPeers {
         });
     }
 
-    private CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    private CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
         if (run.mistake() == CombinedMistake.FREEZE_NOT_STORED
                 && command instanceof MetadataCommand.AlterMirror(MirrorChange.TakeStep step)) {
             Attempt real = step.attempt();
@@ -140,7 +140,7 @@ final class MirrorHost implements MirrorPeers {
         return atCoordinator(group, other -> other.broker.groups().handle(request, new CompletableFuture<>()))
                 .thenAccept(reply -> ((GroupReply.Committed) reply).results().forEach(result -> {
                     if (result.code() != ErrorCode.NONE) {
-                        throw new RefusedException(result.code(), result.message());
+                        throw new RequestFailedException(result.code(), result.message());
                     }
                 }));
     }
@@ -170,12 +170,12 @@ final class MirrorHost implements MirrorPeers {
         return broker.groups()
                 .find(group)
                 .thenCompose(location -> switch (location) {
-                    case Destination.Found(BrokerId id) -> call(id, request);
-                    case Destination.Missing(Failure failure) -> throw new RefusedException(failure);
+                    case LeaderLookupResult.Found(BrokerId id) -> call(id, request);
+                    case LeaderLookupResult.Missing(Failure failure) -> throw new RequestFailedException(failure);
                 })
                 .thenApply(reply -> {
                     if (reply instanceof GroupReply.Refused refused) {
-                        throw new RefusedException(refused.code(), refused.message());
+                        throw new RequestFailedException(refused.code(), refused.message());
                     }
                     return reply;
                 });
@@ -190,7 +190,7 @@ final class MirrorHost implements MirrorPeers {
         var unused = thread.schedule(
                 ANSWER_MS,
                 () -> answer.completeExceptionally(
-                        new RefusedException(ErrorCode.UNAVAILABLE, "broker " + id + " does not answer")));
+                        new RequestFailedException(ErrorCode.UNAVAILABLE, "broker " + id + " does not answer")));
         return answer;
     }
 

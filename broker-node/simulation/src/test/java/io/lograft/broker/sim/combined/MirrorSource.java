@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.mirror.ModelSource;
-import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -122,18 +122,18 @@ final class MirrorSource {
         return isUp() && !frozen.contains(partition.topic());
     }
 
-    SourceView view() {
-        SortedMap<String, SourceView.Topic> topics = new TreeMap<>();
+    SourceClusterMetadata view() {
+        SortedMap<String, SourceClusterMetadata.Topic> topics = new TreeMap<>();
         for (TopicPartition partition : logs.keySet()) {
             topics.put(
                     partition.topic(),
-                    new SourceView.Topic(
+                    new SourceClusterMetadata.Topic(
                             partition.topic(),
                             new TopicId(2, topics.size() + 1L),
                             false,
-                            List.of(new SourceView.Leader(BROKER, leaderEpoch))));
+                            List.of(new SourceClusterMetadata.Leader(BROKER, leaderEpoch))));
         }
-        return new SourceView(CLUSTER_ID, List.of(BROKER), topics, new TreeMap<>());
+        return new SourceClusterMetadata(CLUSTER_ID, List.of(BROKER), topics, new TreeMap<>());
     }
 
     List<TopicPartition> partitions() {

@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.combined;
 
 import io.grpc.BindableService;
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.sim.SimProcess;
@@ -124,7 +124,7 @@ final class Mirroring implements CombinedPart {
                             ending = Optional.of(response);
                         }
                     }));
-        } catch (RefusedException refused) {
+        } catch (RequestFailedException refused) {
             failed(number, refused.getMessage());
         }
     }

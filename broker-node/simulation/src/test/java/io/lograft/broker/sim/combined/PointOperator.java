@@ -1,6 +1,6 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.remote.backup.RestorePoints;
+import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.image.ClusterImage;
@@ -58,9 +58,9 @@ final class PointOperator implements CombinedPart {
                 .toList();
         Runnable commits = run.ledger().promiseOfCommits();
         Runnable schemas = run.schemas().promise();
-        client.<RestorePoints.PointOutcome>operateAt(
+        client.<RestorePointWriter.PointOutcome>operateAt(
                 cluster.taskOwner(), broker -> broker.restores().points().takeNow(TIMEOUT_MS), reply -> {
-                    if (reply.orElse(null) instanceof RestorePoints.PointOutcome.Saved) {
+                    if (reply.orElse(null) instanceof RestorePointWriter.PointOutcome.Saved) {
                         run.tally().count(Tally.Event.POINT_TAKEN);
                         promised = before;
                         commits.run();

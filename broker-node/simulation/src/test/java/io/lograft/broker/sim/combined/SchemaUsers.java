@@ -2,19 +2,19 @@ package io.lograft.broker.sim.combined;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.app.remote.SchemaBackups;
 import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.schema.registry.ParsedSchemas;
-import io.lograft.broker.schema.registry.Registration;
-import io.lograft.broker.schema.registry.RegistryDecision;
-import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.CachingSchemaParser;
+import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
-import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.SchemaDefinition;
@@ -34,12 +34,12 @@ import java.util.function.Function;
  */
 final class SchemaUsers implements CombinedPart {
     private final CombinedRun run;
-    private final ParsedSchemas parsed = new ParsedSchemas();
+    private final CachingSchemaParser parsed = new CachingSchemaParser();
     /** By the number of the cluster. */
-    private final Map<Integer, RegistryImage> logs = new HashMap<>();
+    private final Map<Integer, SchemaRegistryImage> logs = new HashMap<>();
 
     private final Set<Integer> givenIds = new HashSet<>();
-    private RegistryImage promised = RegistryImage.EMPTY;
+    private SchemaRegistryImage promised = SchemaRegistryImage.EMPTY;
     private CombinedCluster cluster;
 
     SchemaUsers(CombinedRun run) {
@@ -49,7 +49,7 @@ final class SchemaUsers implements CombinedPart {
     @Override
     public void begin(CombinedCluster in) {
         cluster = in;
-        RegistryImage restored = log(cluster);
+        SchemaRegistryImage restored = log(cluster);
         promised.allVersions()
                 .filter(version ->
                         !restored.has(version) || !restored.describe(version).equals(promised.describe(version)))
@@ -76,8 +76,8 @@ final class SchemaUsers implements CombinedPart {
     private void register() {
         String name = "s" + givenIds.size();
         String text = "{\"type\":\"fixed\",\"name\":\"" + name + "\",\"size\":1}";
-        Registration registration =
-                new Registration(SubjectName.parse(name), new SchemaDefinition("AVRO", text, List.of(), "", ""));
+        SchemaRegistration registration =
+                new SchemaRegistration(SubjectName.parse(name), new SchemaDefinition("AVRO", text, List.of(), "", ""));
         int id = change(cluster, image -> registration.decide(image, parsed)).id();
         run.tally().count(Tally.Event.SCHEMA_REGISTERED);
         if (!givenIds.add(id)) {
@@ -85,25 +85,25 @@ final class SchemaUsers implements CombinedPart {
         }
     }
 
-    private RegistryImage log(CombinedCluster of) {
-        return logs.getOrDefault(of.number(), RegistryImage.EMPTY);
+    private SchemaRegistryImage log(CombinedCluster of) {
+        return logs.getOrDefault(of.number(), SchemaRegistryImage.EMPTY);
     }
 
-    private <T> T change(CombinedCluster in, Function<RegistryImage, RegistryDecision<T>> rule) {
-        RegistryDecision<T> decision = rule.apply(log(in));
+    private <T> T change(CombinedCluster in, Function<SchemaRegistryImage, SchemaRegistryWriteResult<T>> rule) {
+        SchemaRegistryWriteResult<T> decision = rule.apply(log(in));
         logs.put(in.number(), log(in).apply(decision.records()));
-        return decision.answer();
+        return decision.response();
     }
 
     /** The result makes the schemas so far a promise. */
     Runnable promise() {
-        RegistryImage then = log(cluster);
+        SchemaRegistryImage then = log(cluster);
         return () -> promised = then;
     }
 
     /** The backups of one broker. */
-    SchemaSeries<RegistryImage> series(CombinedCluster in, BackupContext context) {
-        AtomicReference<RegistryImage> copy = new AtomicReference<>(RegistryImage.EMPTY);
+    SchemaBackupWriter<SchemaRegistryImage> series(CombinedCluster in, BackupContext context) {
+        AtomicReference<SchemaRegistryImage> copy = new AtomicReference<>(SchemaRegistryImage.EMPTY);
         Runnable read = () -> copy.set(log(in));
         context.loop().scheduleEvery(1_000, read);
         return SchemaBackups.series(context, copy::get, () -> CompletableFuture.runAsync(read, context.loop()));
@@ -112,8 +112,8 @@ final class SchemaUsers implements CombinedPart {
     /** As in a broker, the first change creates the registry's topic. */
     CompletableFuture<Void> restore(CombinedCluster in, CombinedBroker broker, SchemasBackup saved, int jumpCount) {
         return broker.topic(InternalTopic.SCHEMAS).find("").thenAccept(leader -> {
-            if (leader instanceof Destination.Missing(Failure failure)) {
-                throw new RefusedException(failure);
+            if (leader instanceof LeaderLookupResult.Missing(Failure failure)) {
+                throw new RequestFailedException(failure);
             }
             SchemaBackups.restore(saved, jumpCount, rule -> change(in, rule));
         });

@@ -1,8 +1,8 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.broker.sim.world.SimWorld;
@@ -26,7 +26,7 @@ final class TransactionalClient {
     private final Tally tally;
     private final CombinedClient client;
     private final String id;
-    private final TransactionFlow flow;
+    private final TransactionProtocolVersion flow;
     private final Map<PartitionId, Integer> sequences = new HashMap<>();
     /** Null while it has to start again. */
     private ProducerEpoch producer;
@@ -41,7 +41,7 @@ final class TransactionalClient {
         this.tally = cluster.run().tally();
         this.client = new CombinedClient(cluster);
         this.id = id;
-        this.flow = world.chance(0.5) ? TransactionFlow.V2 : TransactionFlow.CLASSIC;
+        this.flow = world.chance(0.5) ? TransactionProtocolVersion.V2 : TransactionProtocolVersion.CLASSIC;
     }
 
     /** Gets an epoch if it has none, which ends the id's open transaction. */
@@ -108,7 +108,7 @@ final class TransactionalClient {
                             Compression.NONE, writer.producerId(), writer.epoch(), sequence)
                     .withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE);
             add(
-                    new Participant.Partition(partition),
+                    new TransactionParticipant.Partition(partition),
                     () -> client.produce(
                             batch,
                             options,
@@ -118,14 +118,14 @@ final class TransactionalClient {
 
         void sendOffset(GroupReader.Commit commit, Runnable next) {
             add(
-                    new Participant.Group(commit.group()),
+                    new TransactionParticipant.Group(commit.group()),
                     () -> commit.send(
                             (broker, request) -> broker.transactions().commitOffsets(id, writer, flow, request),
                             isStored -> continueIf(isStored, next)));
         }
 
-        private void add(Participant participant, Runnable next) {
-            if (flow == TransactionFlow.V2) {
+        private void add(TransactionParticipant participant, Runnable next) {
+            if (flow == TransactionProtocolVersion.V2) {
                 next.run();
                 return;
             }
@@ -165,7 +165,7 @@ final class TransactionalClient {
         private void end(TransactionMarker.Outcome outcome, Runnable confirmed) {
             ask(
                     outcome + " " + fate,
-                    (broker, at) -> flow == TransactionFlow.CLASSIC && at.isOfEarlierLeader()
+                    (broker, at) -> flow == TransactionProtocolVersion.CLASSIC && at.isOfEarlierLeader()
                             ? new CompletableFuture<>()
                             : broker.transactions().end(id, writer, outcome, flow, at.connection()),
                     reply -> {
@@ -174,7 +174,7 @@ final class TransactionalClient {
                             return;
                         }
                         confirmed.run();
-                        if (flow == TransactionFlow.V2) {
+                        if (flow == TransactionProtocolVersion.V2) {
                             continueAs(next);
                         } else if (hasRepeated) {
                             producer = null;

@@ -1,13 +1,13 @@
 package io.lograft.broker.sim.queue;
 
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Company;
-import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.Settlement.Kind;
-import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.QueueSettlement.Kind;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.queue.SimQueueHost.Session;
 import io.lograft.broker.sim.world.Invariant;
@@ -139,14 +139,14 @@ public final class QueueChecker {
 
     // ---- deliveries
 
-    static long[] offsets(Acquired acquired) {
-        return acquired.spans().stream()
+    static long[] offsets(QueueAcquireResult acquired) {
+        return acquired.ranges().stream()
                 .flatMapToLong(span -> LongStream.rangeClosed(span.first(), span.last()))
                 .toArray();
     }
 
-    void delivered(Session session, Company company, Acquired acquired) {
-        world.trace(() -> session + " gets " + acquired.spans());
+    void delivered(Session session, WorkerIsolation workerIsolation, QueueAcquireResult acquired) {
+        world.trace(() -> session + " gets " + acquired.ranges());
         if (isSuspended) {
             return;
         }
@@ -154,7 +154,7 @@ public final class QueueChecker {
         partition.startedBy = Math.min(partition.startedBy, cluster.checker().logStart(session.partition));
         Map<Long, QueuedRecord> contents = QueuedRecord.decode(acquired.batches());
         Set<Key> begun = new HashSet<>();
-        for (LeasedSpan span : acquired.spans()) {
+        for (QueueLeasedRange span : acquired.ranges()) {
             for (long offset = span.first(); offset <= span.last(); offset++) {
                 Fate fate = partition.fates.get(offset);
                 if (fate == null || !fate.record.equals(contents.get(offset))) {
@@ -162,7 +162,7 @@ public final class QueueChecker {
                     return;
                 }
                 checkRecord(session, fate, span.attempt());
-                if (company == Company.SHARED && span.attempt() >= attemptsMax) {
+                if (workerIsolation == WorkerIsolation.SHARED && span.attempt() >= attemptsMax) {
                     checkMayHaveCompany(session, fate);
                 }
                 if (isOrdered && fate.record.key() != null) {
@@ -220,7 +220,7 @@ public final class QueueChecker {
             key.leased.clear();
         } else {
             require(
-                    session.kind == WorkerKind.NATIVE,
+                    session.kind == QueueWorkerKind.NATIVE,
                     Invariant.KEYS_IN_ORDER,
                     () -> session + " cannot keep order, and gets " + fate + " with " + key.leased);
         }
@@ -249,13 +249,13 @@ public final class QueueChecker {
     // ---- settlements
 
     /** Returns what must be told the answer. Settlements of records that a suspended checker does not know are ignored. */
-    Consumer<Settled> settling(Session session, List<Settlement> settlements) {
+    Consumer<QueueSettleResult> settling(Session session, List<QueueSettlement> settlements) {
         world.trace(() -> session + " settles "
                 + settlements.stream()
                         .map(one -> one.first() + " " + one.kind())
                         .toList());
-        List<Consumer<Settled>> steps = new ArrayList<>();
-        for (Settlement settlement : isSuspended ? List.<Settlement>of() : settlements) {
+        List<Consumer<QueueSettleResult>> steps = new ArrayList<>();
+        for (QueueSettlement settlement : isSuspended ? List.<QueueSettlement>of() : settlements) {
             for (long offset = settlement.first(); offset <= settlement.last(); offset++) {
                 steps.add(settling(
                         session, settlement, partition(session.partition).fates.get(offset)));
@@ -268,7 +268,7 @@ public final class QueueChecker {
         };
     }
 
-    private Consumer<Settled> settling(Session session, Settlement settlement, Fate fate) {
+    private Consumer<QueueSettleResult> settling(Session session, QueueSettlement settlement, Fate fate) {
         long askedAtMs = world.nowMs();
         int deliveryCount = fate.deliveryCount;
         fate.unansweredCount++;
@@ -290,8 +290,8 @@ public final class QueueChecker {
         };
     }
 
-    void reclaiming(Session session, List<OffsetSpan> spans) {
-        for (OffsetSpan span : isSuspended ? List.<OffsetSpan>of() : spans) {
+    void reclaiming(Session session, List<QueueOffsetRange> spans) {
+        for (QueueOffsetRange span : isSuspended ? List.<QueueOffsetRange>of() : spans) {
             for (long offset = span.first(); offset <= span.last(); offset++) {
                 mayTakeOver(session, partition(session.partition).fates.get(offset));
             }
@@ -304,14 +304,14 @@ public final class QueueChecker {
         }
     }
 
-    private static void noteAcceptance(Session session, Settlement settlement, Fate fate) {
+    private static void noteAcceptance(Session session, QueueSettlement settlement, Fate fate) {
         if (settlement.kind() == Kind.ACCEPT) {
             fate.acceptedInEpoch = Math.max(fate.acceptedInEpoch, Math.max(0, session.leaderEpoch()));
         }
     }
 
     /** {@code isOfLastDelivery} is false if the record was delivered again before the answer. */
-    private void confirm(Settlement settlement, Fate fate, long askedAtMs, boolean isOfLastDelivery) {
+    private void confirm(QueueSettlement settlement, Fate fate, long askedAtMs, boolean isOfLastDelivery) {
         switch (settlement.kind()) {
             case ACCEPT, REJECT -> fate.confirmed = settlement.kind();
             case RETRY -> {

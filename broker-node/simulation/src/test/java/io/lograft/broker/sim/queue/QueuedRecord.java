@@ -1,6 +1,6 @@
 package io.lograft.broker.sim.queue;
 
-import io.lograft.broker.queue.ScanRules;
+import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.sim.KeyedRecord;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimWorkload;
@@ -48,7 +48,7 @@ record QueuedRecord(String id, String key, String value, long dueMs) {
         for (QueuedRecord record : records) {
             List<RecordHeader> headers = new ArrayList<>(List.of(new RecordHeader(ID_HEADER, bytes(record.id))));
             if (record.dueMs != 0) {
-                headers.add(new RecordHeader(ScanRules.DELIVER_AT_HEADER, bytes(Long.toString(record.dueMs))));
+                headers.add(new RecordHeader(QueueScanSettings.DELIVER_AT_HEADER, bytes(Long.toString(record.dueMs))));
             }
             builder.append(SimBatch.TIMESTAMP_MS, bytes(record.key), bytes(record.value), headers);
         }
@@ -77,7 +77,7 @@ record QueuedRecord(String id, String key, String value, long dueMs) {
                 headers.get(ID_HEADER),
                 record.hasKey() ? text(record.key()) : null,
                 record.hasValue() ? text(record.value()) : null,
-                Long.parseLong(headers.getOrDefault(ScanRules.DELIVER_AT_HEADER, "0")));
+                Long.parseLong(headers.getOrDefault(QueueScanSettings.DELIVER_AT_HEADER, "0")));
     }
 
     private static byte[] bytes(String text) {

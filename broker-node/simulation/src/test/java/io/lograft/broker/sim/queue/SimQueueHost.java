@@ -1,26 +1,26 @@
 package io.lograft.broker.sim.queue;
 
 import io.grpc.BindableService;
-import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.QueueCommand;
-import io.lograft.broker.queue.QueueReport;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.WorkerKind;
-import io.lograft.broker.queue.runtime.QueueLeaders;
-import io.lograft.broker.queue.runtime.QueueSettings;
-import io.lograft.broker.queue.service.QueueNames;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
+import io.lograft.broker.queue.runtime.QueueSettingsResolver;
+import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
-import io.lograft.broker.transport.Destination;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -40,32 +40,32 @@ public final class SimQueueHost {
     private final SimCluster cluster;
     private final SimProcess process;
     private final Mutation mutation;
-    private final QueueLeaders queues;
+    private final BrokerQueueService queues;
 
     public SimQueueHost(SimCluster cluster, SimProcess process) {
         this.cluster = cluster;
         this.process = process;
         this.mutation = cluster.mutation();
-        ClusterMember member = process.member();
+        BrokerReplicationStack member = process.member();
         // The run creates the topic with an id of its own choice, as a broker's choice is not repeatable.
         CoordinatorTopic topic = new CoordinatorTopic(
                 InternalTopic.QUEUES,
                 member.session()::image,
-                create -> CompletableFuture.completedFuture(CommandReply.OK),
+                create -> CompletableFuture.completedFuture(MetadataCommandReply.OK),
                 new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
         // The simulator has no share groups, so each broker confirms the queue's name.
-        QueueNames names = new QueueNames(
-                queue -> new Destination.Found(process.brokerId()),
+        QueueExistenceChecker names = new QueueExistenceChecker(
+                queue -> new LeaderLookupResult.Found(process.brokerId()),
                 queue -> CompletableFuture.completedFuture(Optional.empty()));
-        queues = QueueLeaders.attach(
-                new QueueLeaders.Cluster(
+        queues = BrokerQueueService.attach(
+                new BrokerQueueService.Cluster(
                         process.brokerId(),
                         member.session()::image,
                         member.peers(),
                         topic,
                         names,
                         (queue, added) -> CompletableFuture.completedFuture(null)),
-                new QueueLeaders.Local(
+                new BrokerQueueService.Local(
                         process.front().intakes(),
                         process.front().reader(),
                         process.front().offsets(),
@@ -75,7 +75,7 @@ public final class SimQueueHost {
                                         cluster.world().between(1, 2),
                                         process.machine().clock()),
                         MEMORY_BYTES),
-                new QueueSettings(setting -> Optional.empty()));
+                new QueueSettingsResolver(setting -> Optional.empty()));
         member.session().addListener(queues::imageChanged);
     }
 
@@ -83,27 +83,27 @@ public final class SimQueueHost {
         return queues.peerService();
     }
 
-    CompletableFuture<QueueReport> command(PartitionId partition, QueueCommand command) {
+    CompletableFuture<QueueAdminResult> command(PartitionId partition, QueueAdminCommand command) {
         return queues.command(SimQueues.QUEUE, partition, command);
     }
 
     /** A worker's session, for one partition. */
     final class Session {
         final String member;
-        final WorkerKind kind;
+        final QueueWorkerKind kind;
         final PartitionId partition;
         private final QueueChecker checker = cluster.queues().orElseThrow().checker();
         private final QueueWorker real;
         private boolean isClosed;
 
-        Session(String member, WorkerKind kind, PartitionId partition) {
+        Session(String member, QueueWorkerKind kind, PartitionId partition) {
             this.member = member;
             this.kind = kind;
             this.partition = partition;
             real = queues.open(
                     SimQueues.QUEUE,
                     mutation == Mutation.LEASE_HOLDER_NOT_CHECKED ? "any" : member,
-                    mutation == Mutation.KAFKA_WORKER_TAKEN_FOR_NATIVE ? WorkerKind.NATIVE : kind,
+                    mutation == Mutation.KAFKA_WORKER_TAKEN_FOR_NATIVE ? QueueWorkerKind.NATIVE : kind,
                     QueueWorker.Listener.NONE);
         }
 
@@ -111,32 +111,32 @@ public final class SimQueueHost {
             return real.awaitWork(List.of(partition), waitMs);
         }
 
-        CompletableFuture<List<Acquired>> acquire(Demand demand) {
+        CompletableFuture<List<QueueAcquireResult>> acquire(QueueAcquireRequest demand) {
             return watched(
                     real.acquire(demand),
                     answer -> answer.stream()
                             .filter(acquired -> acquired.error() == ErrorCode.NONE)
-                            .forEach(acquired -> checker.delivered(this, demand.company(), acquired)));
+                            .forEach(acquired -> checker.delivered(this, demand.workerIsolation(), acquired)));
         }
 
-        CompletableFuture<Settled> settle(List<Settlement> settlements) {
-            Consumer<Settled> answered = checker.settling(this, settlements);
+        CompletableFuture<QueueSettleResult> settle(List<QueueSettlement> settlements) {
+            Consumer<QueueSettleResult> answered = checker.settling(this, settlements);
             return watched(
                     real.settle(
                             partition, settlements.stream().map(this::translate).toList()),
                     answered);
         }
 
-        private Settlement translate(Settlement said) {
-            if (mutation == Mutation.UNTRIED_TAKEN_FOR_DONE && said.kind() == Settlement.Kind.UNTRIED) {
-                return new Settlement(said.first(), said.last(), Settlement.Kind.ACCEPT);
+        private QueueSettlement translate(QueueSettlement said) {
+            if (mutation == Mutation.UNTRIED_TAKEN_FOR_DONE && said.kind() == QueueSettlement.Kind.UNTRIED) {
+                return new QueueSettlement(said.first(), said.last(), QueueSettlement.Kind.ACCEPT);
             }
             return mutation == Mutation.PAUSES_NOT_PASSED_ON
-                    ? new Settlement(said.first(), said.last(), said.kind())
+                    ? new QueueSettlement(said.first(), said.last(), said.kind())
                     : said;
         }
 
-        CompletableFuture<Settled> reclaim(List<OffsetSpan> spans) {
+        CompletableFuture<QueueSettleResult> reclaim(List<QueueOffsetRange> spans) {
             checker.reclaiming(this, spans);
             return real.reclaim(partition, spans);
         }

@@ -1,13 +1,13 @@
 package io.lograft.broker.sim.queue;
 
-import io.lograft.broker.queue.Acquired;
-import io.lograft.broker.queue.Company;
-import io.lograft.broker.queue.Demand;
-import io.lograft.broker.queue.OffsetSpan;
-import io.lograft.broker.queue.Settled;
-import io.lograft.broker.queue.Settlement;
-import io.lograft.broker.queue.Settlement.Kind;
-import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.QueueAcquireRequest;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.QueueSettlement.Kind;
+import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimClientLink;
 import io.lograft.broker.sim.SimClientLink.Arrival;
@@ -43,7 +43,7 @@ final class SimQueueWorker {
     private final SimQueues run;
     private final PartitionId partition;
     private final String member;
-    private final WorkerKind kind;
+    private final QueueWorkerKind kind;
     private final SimClientLink link;
     private final Map<Connection, Session> sessions = new HashMap<>();
     /** Null before the first request has arrived. */
@@ -52,7 +52,7 @@ final class SimQueueWorker {
     private boolean isGone;
 
     /** What it says with its next request. It holds nothing then, so it never has to drain. */
-    private Company company;
+    private WorkerIsolation workerIsolation;
 
     SimQueueWorker(SimCluster cluster, SimQueues run, PartitionId partition) {
         this.cluster = cluster;
@@ -60,10 +60,11 @@ final class SimQueueWorker {
         this.run = run;
         this.partition = partition;
         this.member = "w" + cluster.freshClient();
-        this.kind = world.chance(0.5) ? WorkerKind.KAFKA : WorkerKind.NATIVE;
+        this.kind = world.chance(0.5) ? QueueWorkerKind.KAFKA : QueueWorkerKind.NATIVE;
         // Runs with a planted mistake keep the workers that their seeds were found with.
-        this.company =
-                kind == WorkerKind.NATIVE && cluster.mutation() == Mutation.NONE ? Company.SHARED : Company.UNKNOWN;
+        this.workerIsolation = kind == QueueWorkerKind.NATIVE && cluster.mutation() == Mutation.NONE
+                ? WorkerIsolation.SHARED
+                : WorkerIsolation.UNKNOWN;
         this.link = run.link(partition);
         if (world.chance(0.6)) {
             link.stayUntilClosed();
@@ -83,7 +84,7 @@ final class SimQueueWorker {
             return;
         }
         int waitMs = world.between(0, world.chance(0.9) ? 90 : 1_000);
-        if (kind == WorkerKind.NATIVE && world.chance(0.5)) {
+        if (kind == QueueWorkerKind.NATIVE && world.chance(0.5)) {
             call(session -> session.awaitWork(waitMs), notice -> acquire(0));
         } else {
             acquire(waitMs);
@@ -91,14 +92,14 @@ final class SimQueueWorker {
     }
 
     private void acquire(int waitMs) {
-        Demand demand = new Demand(
+        QueueAcquireRequest demand = new QueueAcquireRequest(
                 List.of(partition),
                 world.between(1, world.chance(0.3) ? 5 : 100),
                 world.chance(0.1) ? world.between(1, 1_000) : 1 << 20,
                 world.chance(0.5),
-                company == Company.ALONE ? 0 : waitMs,
-                company);
-        company = company == Company.ALONE ? Company.SHARED : company;
+                workerIsolation == WorkerIsolation.ALONE ? 0 : waitMs,
+                workerIsolation);
+        workerIsolation = workerIsolation == WorkerIsolation.ALONE ? WorkerIsolation.SHARED : workerIsolation;
         call(
                 session -> session.acquire(demand),
                 answer ->
@@ -109,14 +110,14 @@ final class SimQueueWorker {
         world.after(world.between(0, 200), this::ask);
     }
 
-    private void work(Acquired acquired) {
+    private void work(QueueAcquireResult acquired) {
         if (acquired.error() != ErrorCode.NONE) {
             link.close();
             askLater();
             return;
         }
-        company = acquired.wantsIdleWorker() ? Company.ALONE : company;
-        if (acquired.spans().isEmpty()) {
+        workerIsolation = acquired.wantsIdleWorker() ? WorkerIsolation.ALONE : workerIsolation;
+        if (acquired.ranges().isEmpty()) {
             ask();
             return;
         }
@@ -124,13 +125,13 @@ final class SimQueueWorker {
             die();
             return;
         }
-        List<Settlement> outcomes = decide(acquired);
+        List<QueueSettlement> outcomes = decide(acquired);
         int leaseMs = acquired.leaseMs();
         if (isMishap(1)) {
             world.after(world.between(leaseMs / 2, 2 * leaseMs), () -> finish(outcomes));
         } else if (world.chance(0.02)) {
-            List<Settlement> renewals = acquired.spans().stream()
-                    .map(span -> new Settlement(span.first(), span.last(), Kind.RENEW))
+            List<QueueSettlement> renewals = acquired.ranges().stream()
+                    .map(span -> new QueueSettlement(span.first(), span.last(), Kind.RENEW))
                     .toList();
             world.after(
                     leaseMs / 2,
@@ -143,14 +144,14 @@ final class SimQueueWorker {
     }
 
     /** Once a record has failed, the later ones of its key are not begun. */
-    private List<Settlement> decide(Acquired acquired) {
+    private List<QueueSettlement> decide(QueueAcquireResult acquired) {
         Map<Long, QueuedRecord> records = QueuedRecord.decode(acquired.batches());
         Set<String> failedKeys = new HashSet<>();
-        List<Settlement> outcomes = new ArrayList<>();
+        List<QueueSettlement> outcomes = new ArrayList<>();
         for (long offset : QueueChecker.offsets(acquired)) {
             String key = records.get(offset).key();
-            Settlement outcome =
-                    failedKeys.contains(key) ? new Settlement(offset, offset, Kind.UNTRIED) : handle(offset, key);
+            QueueSettlement outcome =
+                    failedKeys.contains(key) ? new QueueSettlement(offset, offset, Kind.UNTRIED) : handle(offset, key);
             if (outcome.kind() != Kind.ACCEPT && key != null && run.isOrdered()) {
                 failedKeys.add(key);
             }
@@ -159,27 +160,31 @@ final class SimQueueWorker {
         return outcomes;
     }
 
-    private Settlement handle(long offset, String key) {
+    private QueueSettlement handle(long offset, String key) {
         if (run.isStuck(key)) {
-            return new Settlement(offset, offset, Kind.RETRY, STUCK_PAUSE_MS, "its key is stuck");
+            return new QueueSettlement(offset, offset, Kind.RETRY, STUCK_PAUSE_MS, "its key is stuck");
         }
         if (!world.chance(run.failureChance())) {
-            return new Settlement(offset, offset, Kind.ACCEPT);
+            return new QueueSettlement(offset, offset, Kind.ACCEPT);
         }
-        long pauseMs = kind == WorkerKind.NATIVE && world.chance(0.3) ? world.between(0, 1_000) : Settlement.BY_POLICY;
-        return new Settlement(offset, offset, world.chance(0.2) ? Kind.REJECT : Kind.RETRY, pauseMs, "it has failed");
+        long pauseMs = kind == QueueWorkerKind.NATIVE && world.chance(0.3)
+                ? world.between(0, 1_000)
+                : QueueSettlement.BY_POLICY;
+        return new QueueSettlement(
+                offset, offset, world.chance(0.2) ? Kind.REJECT : Kind.RETRY, pauseMs, "it has failed");
     }
 
     // ---- settlements
 
-    private void finish(List<Settlement> outcomes) {
+    private void finish(List<QueueSettlement> outcomes) {
         if (isMishap(1)) {
             world.after(world.between(0, 2_000), () -> call(session -> session.settle(outcomes), again -> {}));
         }
         call(session -> session.settle(outcomes), answer -> {
-            boolean isInDoubt =
-                    answer.map(Settled::error).map(ErrorCode::isRetriable).orElse(true);
-            if (isInDoubt && kind == WorkerKind.NATIVE) {
+            boolean isInDoubt = answer.map(QueueSettleResult::error)
+                    .map(ErrorCode::isRetriable)
+                    .orElse(true);
+            if (isInDoubt && kind == QueueWorkerKind.NATIVE) {
                 world.after(world.between(0, 500), () -> takeToNewLeader(outcomes));
             } else {
                 ask();
@@ -187,9 +192,9 @@ final class SimQueueWorker {
         });
     }
 
-    private void takeToNewLeader(List<Settlement> outcomes) {
-        List<OffsetSpan> spans = outcomes.stream()
-                .map(outcome -> new OffsetSpan(outcome.first(), outcome.last()))
+    private void takeToNewLeader(List<QueueSettlement> outcomes) {
+        List<QueueOffsetRange> spans = outcomes.stream()
+                .map(outcome -> new QueueOffsetRange(outcome.first(), outcome.last()))
                 .toList();
         call(
                 session -> session.reclaim(spans),

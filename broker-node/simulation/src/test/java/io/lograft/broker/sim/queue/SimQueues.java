@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.queue;
 
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimBatch;
@@ -11,8 +11,8 @@ import io.lograft.broker.sim.SimMachine;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
-import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -93,7 +93,7 @@ public final class SimQueues {
                 && cluster.quorum()
                         .administer(new MetadataCommand.AlterSettings(
                                 SettingsOwner.group(QUEUE), new TreeMap<>(settings()), new TreeSet<>(), false))
-                        .filter(CommandReply::isOk)
+                        .filter(MetadataCommandReply::isOk)
                         .isPresent();
     }
 
@@ -166,9 +166,11 @@ public final class SimQueues {
     // ---- the operator
 
     private void watch(PartitionId partition, SimClientLink link) {
-        QueueCommand command = isMended
-                ? new QueueCommand.Retry(Optional.empty())
-                : world.chance(0.5) ? new QueueCommand.Describe() : new QueueCommand.Explain(Optional.empty());
+        QueueAdminCommand command = isMended
+                ? new QueueAdminCommand.Retry(Optional.empty())
+                : world.chance(0.5)
+                        ? new QueueAdminCommand.Describe()
+                        : new QueueAdminCommand.Explain(Optional.empty());
         link.send(at -> at.process().queues().command(partition, command), answer -> {
             world.trace(() -> "the queue on " + cluster.nameOf(partition) + ": "
                     + answer.map(told -> told.message() + told.status()));

@@ -1,9 +1,9 @@
 package io.lograft.broker.sim.tiering;
 
+import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ public final class SimBucket {
     }
 
     private interface Call<T> {
-        T carryOut() throws StoreException;
+        T carryOut() throws ObjectStoreException;
     }
 
     private final SimWorld world;
@@ -92,11 +92,11 @@ public final class SimBucket {
     }
 
     /** A call takes place even if its process ends. Only the answer needs the process. */
-    public StoreCalls callsOf(SimProcess process) {
+    public AsyncObjectStore callsOf(SimProcess process) {
         return new Client(process.id(), process.threads().workers("store", 2));
     }
 
-    private final class Client implements StoreCalls {
+    private final class Client implements AsyncObjectStore {
         private final int broker;
         private final Executor answers;
 
@@ -174,7 +174,7 @@ public final class SimBucket {
             try {
                 T result = call.carryOut();
                 tell(delayMs, () -> answer.complete(result));
-            } catch (StoreException missing) {
+            } catch (ObjectStoreException missing) {
                 tell(delayMs, () -> answer.completeExceptionally(missing));
             }
         }
@@ -182,8 +182,8 @@ public final class SimBucket {
         private void fail(CompletableFuture<?> answer, long delayMs) {
             tell(
                     delayMs,
-                    () -> answer.completeExceptionally(
-                            new StoreException(StoreException.Kind.UNAVAILABLE, "the store does not answer")));
+                    () -> answer.completeExceptionally(new ObjectStoreException(
+                            ObjectStoreException.Kind.UNAVAILABLE, "the store does not answer")));
         }
 
         private void tell(long delayMs, Runnable answer) {

@@ -4,15 +4,15 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.remote.RemoteLimits;
-import io.lograft.broker.remote.read.RemoteReads;
-import io.lograft.broker.remote.runtime.RemoteContext;
-import io.lograft.broker.remote.runtime.RemoteLogs;
-import io.lograft.broker.remote.runtime.Uploads;
-import io.lograft.broker.remote.store.BytePace;
+import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.read.RemoteLogReader;
+import io.lograft.broker.remote.runtime.RemoteLogScheduler;
+import io.lograft.broker.remote.runtime.RemoteStorageContext;
+import io.lograft.broker.remote.runtime.RemoteUploadQueue;
+import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
-import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
@@ -34,7 +34,7 @@ public final class SimTiering {
     private final SimWorld world;
     private final TieringChecker checker;
     private final SimBucket bucket;
-    private final RemoteLogs.Settings settings;
+    private final RemoteLogScheduler.Settings settings;
     private final int uploadIntervalMs;
     private final int localBytes;
 
@@ -45,8 +45,8 @@ public final class SimTiering {
         MemoryStore objects = new MemoryStore();
         this.checker = new TieringChecker(cluster, objects);
         this.bucket = new SimBucket(world, objects, checker::stored, checker::deleted);
-        this.settings = new RemoteLogs.Settings(
-                new RemoteLimits(
+        this.settings = new RemoteLogScheduler.Settings(
+                new RemoteLogLimits(
                         world.between(600, 4_000),
                         world.between(2, 6),
                         world.between(200, 3_000),
@@ -78,22 +78,22 @@ public final class SimTiering {
     }
 
     /** Starts the uploads of a process, and returns its source for readers. */
-    public ReadSource start(SimProcess process) {
+    public FetchBatchSource start(SimProcess process) {
         BrokerSession session = process.member().session();
         EventLoop loop = process.threads().loop("remote", process.machine().clock());
-        StoreCalls calls = bucket.callsOf(process);
-        RemoteContext context = new RemoteContext(
+        AsyncObjectStore calls = bucket.callsOf(process);
+        RemoteStorageContext context = new RemoteStorageContext(
                 () -> new BrokerRef(process.brokerId(), session.brokerEpoch()),
                 session::image,
                 session::submit,
                 process.member().registry(),
                 calls,
                 loop,
-                process.threads().workers("upload-read", Uploads.RUNNING_MAX),
+                process.threads().workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
                 world::nextLong);
-        new RemoteLogs(context, settings, partition -> new TieringMistakes(cluster, process, partition))
+        new RemoteLogScheduler(context, settings, partition -> new TieringMistakes(cluster, process, partition))
                 .start(new ClusterTaskRunner(process.brokerId(), session::image, loop, BrokerMetrics.NONE));
-        return new RemoteReads(calls, CACHE_BYTES, BytePace.unlimited(), loop);
+        return new RemoteLogReader(calls, CACHE_BYTES, RemoteTransferRateLimiter.unlimited(), loop);
     }
 
     // ---- faults

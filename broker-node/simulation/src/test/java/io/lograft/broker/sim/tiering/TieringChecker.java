@@ -4,15 +4,15 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.retention.RetainedSegment;
-import io.lograft.broker.remote.format.Downloads;
-import io.lograft.broker.remote.format.Manifest;
-import io.lograft.broker.remote.format.ObjectTrailer;
-import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.format.RemoteObjectTrailer;
 import io.lograft.broker.remote.store.MemoryStore;
-import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.replica.ReplicaEffect;
-import io.lograft.broker.replica.runtime.RemoteSpec;
+import io.lograft.broker.replica.runtime.RemoteLogSpec;
 import io.lograft.broker.sim.KeyedRecord;
 import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.broker.sim.SimBatch;
@@ -68,7 +68,7 @@ public final class TieringChecker {
 
     private final SimCluster cluster;
     private final MemoryStore bucket;
-    private final Downloads downloads;
+    private final RemoteObjectDownloader downloader;
     private final Map<PartitionId, Tier> tiers = new TreeMap<>();
 
     /** The objects whose batches were compared with the committed ones. */
@@ -85,7 +85,8 @@ public final class TieringChecker {
     TieringChecker(SimCluster cluster, MemoryStore bucket) {
         this.cluster = cluster;
         this.bucket = bucket;
-        this.downloads = new Downloads(new ThreadedStoreCalls(bucket, Runnable::run, new ThreadedStoreCalls.Counts()));
+        this.downloader = new RemoteObjectDownloader(
+                new ThreadedAsyncObjectStore(bucket, Runnable::run, new ThreadedAsyncObjectStore.Counts()));
     }
 
     private Tier tier(PartitionId partition) {
@@ -140,7 +141,7 @@ public final class TieringChecker {
 
     public void localStartMoves(ReplicaWatch replica, long offset) {
         Tier tier = tier(replica.partition());
-        RemoteSpec known = replica.runtime().remote().spec();
+        RemoteLogSpec known = replica.runtime().remote().spec();
         boolean isOrdinary =
                 cluster.compacts() || (known.config().mode() != TierConfig.Mode.COPY && !known.hasManifest());
         if (isOrdinary && replica.core().isLeader()) {
@@ -193,12 +194,12 @@ public final class TieringChecker {
                 image.remote().deletedTopics().values().stream()
                         .filter(marker -> !marker.isPurging())
                         .map(marker -> marker.topic().id()));
-        if (kept.noneMatch(topic -> key.startsWith(RemoteKeys.ofTopic(image.clusterId(), topic)))) {
+        if (kept.noneMatch(topic -> key.startsWith(RemoteObjectKeys.ofTopic(image.clusterId(), topic)))) {
             tooLate.add(key);
         }
         for (PartitionId partition : tiers.keySet()) {
-            if (key.endsWith(RemoteKeys.OBJECT)
-                    && key.startsWith(RemoteKeys.ofPartition(image.clusterId(), partition))) {
+            if (key.endsWith(RemoteObjectKeys.OBJECT)
+                    && key.startsWith(RemoteObjectKeys.ofPartition(image.clusterId(), partition))) {
                 requireCommitted(partition, key, cluster.checker()::wasCommitted);
             }
         }
@@ -214,9 +215,10 @@ public final class TieringChecker {
 
     private ByteBuffer batchesOf(String key) {
         byte[] bytes = bucket.objects.get(key);
-        ByteBuffer last = ByteBuffer.wrap(bytes, bytes.length - ObjectTrailer.SIZE_BYTES, ObjectTrailer.SIZE_BYTES);
+        ByteBuffer last =
+                ByteBuffer.wrap(bytes, bytes.length - RemoteObjectTrailer.SIZE_BYTES, RemoteObjectTrailer.SIZE_BYTES);
         return ByteBuffer.wrap(bytes, 0, (int)
-                ObjectTrailer.decode(last, bytes.length).orElseThrow().sizeBytes());
+                RemoteObjectTrailer.decode(last, bytes.length).orElseThrow().sizeBytes());
     }
 
     private void requireCommitted(PartitionId partition, String key, BiPredicate<PartitionId, SimBatch> isCommitted) {
@@ -283,11 +285,11 @@ public final class TieringChecker {
     /** Also adds all keys that the pointer names to a set. */
     private List<RemoteObject> objectsOf(RemoteLogRecord pointer, Set<String> named) {
         try {
-            Manifest manifest = downloads.manifest(pointer.manifestKey()).join();
+            RemoteManifest manifest = downloader.manifest(pointer.manifestKey()).join();
             if (!manifest.pointer(pointer.manifestKey()).equals(pointer)) {
                 throw Invariant.BUCKET_IS_WHOLE.broken(pointer + " names " + manifest);
             }
-            List<RemoteObject> objects = downloads.objects(manifest.entries()).join();
+            List<RemoteObject> objects = downloader.objects(manifest.entries()).join();
             named.add(pointer.manifestKey());
             Stream.concat(manifest.entries().stream(), objects.stream()).forEach(entry -> named.add(entry.key()));
             return objects;
@@ -361,7 +363,7 @@ public final class TieringChecker {
         image.remote().deletedTopics().forEach((topic, marker) -> {
             // A clock that has jumped can put the purge off for longer than a run lasts.
             if (!marker.isPurging() && marker.deletedMs() > cluster.machine(1).ownWallMs()) {
-                leftovers.removeIf(key -> key.startsWith(RemoteKeys.ofTopic(image.clusterId(), topic)));
+                leftovers.removeIf(key -> key.startsWith(RemoteObjectKeys.ofTopic(image.clusterId(), topic)));
             } else {
                 deleted.add(topic);
             }

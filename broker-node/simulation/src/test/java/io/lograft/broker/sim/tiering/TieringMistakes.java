@@ -1,26 +1,26 @@
 package io.lograft.broker.sim.tiering;
 
-import io.lograft.broker.log.retention.LocalLog;
+import io.lograft.broker.log.retention.LeaderLogSnapshot;
 import io.lograft.broker.log.retention.RetainedSegment;
-import io.lograft.broker.remote.RemoteEffect;
-import io.lograft.broker.remote.RemoteEvent;
+import io.lograft.broker.remote.RemoteLogEffect;
+import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
-import io.lograft.broker.statemachine.Driver;
-import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Traces the steps of one leader's {@link RemoteLog}, and plants the deliberate mistakes of uploads at its edges. */
-final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
+final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> {
     private final SimCluster cluster;
     private final SimProcess process;
     private final PartitionId partition;
-    private RemoteEffect running;
+    private RemoteLogEffect running;
 
     TieringMistakes(SimCluster cluster, SimProcess process, PartitionId partition) {
         this.cluster = cluster;
@@ -29,38 +29,39 @@ final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
     }
 
     @Override
-    public RemoteEvent execute(RemoteEffect effect, Driver.Shell<RemoteEvent, RemoteEffect> shell) {
+    public RemoteLogEvent execute(
+            RemoteLogEffect effect, StateMachineDriver.Shell<RemoteLogEvent, RemoteLogEffect> shell) {
         cluster.world().trace(() -> this + " => " + effect);
         running = effect;
         return shell.execute(effect);
     }
 
     @Override
-    public RemoteEvent deliver(RemoteEvent event) {
+    public RemoteLogEvent deliver(RemoteLogEvent event) {
         Mutation mutation = cluster.mutation();
         cluster.world().trace(() -> this + " " + event);
         return switch (event) {
-            case RemoteEvent.Uploaded uploaded
+            case RemoteLogEvent.Uploaded uploaded
             when mutation == Mutation.LOCAL_RECORDS_DROPPED_BEFORE_THE_COMMIT -> {
                 long end = uploaded.object().nextOffset();
                 Optional.ofNullable(process.replica(partition))
                         .ifPresent(replica -> replica.runtime().deliver(new ReplicaEvent.RetentionDue(end)));
                 yield event;
             }
-            case RemoteEvent.Failed failed
-            when mutation == Mutation.FAILED_MANIFEST_COMMITTED && running instanceof RemoteEffect.StoreManifest ->
-                new RemoteEvent.Succeeded();
-            case RemoteEvent.KeysListed listed
-            when mutation == Mutation.SWEEP_IGNORES_PAGES -> new RemoteEvent.KeysListed(listed.keys(), List.of());
-            case RemoteEvent.KeysListed listed
-            when mutation == Mutation.LEFTOVERS_NOT_SWEPT -> new RemoteEvent.KeysListed(List.of(), listed.objects());
-            case RemoteEvent.Looked look
+            case RemoteLogEvent.Failed failed
+            when mutation == Mutation.FAILED_MANIFEST_COMMITTED && running instanceof RemoteLogEffect.StoreManifest ->
+                new RemoteLogEvent.Succeeded();
+            case RemoteLogEvent.KeysListed listed
+            when mutation == Mutation.SWEEP_IGNORES_PAGES -> new RemoteLogEvent.KeysListed(listed.keys(), List.of());
+            case RemoteLogEvent.KeysListed listed
+            when mutation == Mutation.LEFTOVERS_NOT_SWEPT -> new RemoteLogEvent.KeysListed(List.of(), listed.objects());
+            case RemoteLogEvent.Tick look
             when mutation == Mutation.UPLOADS_ABOVE_THE_HIGH_WATERMARK ->
                 changed(
                         look,
                         look.log().segments().getLast().nextOffset(),
                         look.log().segments());
-            case RemoteEvent.Looked look
+            case RemoteLogEvent.Tick look
             when mutation == Mutation.UPLOADED_BYTES_COUNT_TWICE ->
                 changed(look, look.log().stableOffset(), withUploadedBytes(look));
             default -> event;
@@ -68,7 +69,7 @@ final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
     }
 
     /** The newest segment also counts the bytes of the local segments that are uploaded. */
-    private static List<RetainedSegment> withUploadedBytes(RemoteEvent.Looked look) {
+    private static List<RetainedSegment> withUploadedBytes(RemoteLogEvent.Tick look) {
         List<RetainedSegment> segments = new ArrayList<>(look.log().segments());
         RetainedSegment last = segments.removeLast();
         long uploadedBytes = segments.stream()
@@ -85,10 +86,10 @@ final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
         return segments;
     }
 
-    private static RemoteEvent changed(RemoteEvent.Looked look, long stableOffset, List<RetainedSegment> segments) {
-        LocalLog log = look.log();
-        return new RemoteEvent.Looked(
-                new LocalLog(
+    private static RemoteLogEvent changed(RemoteLogEvent.Tick look, long stableOffset, List<RetainedSegment> segments) {
+        LeaderLogSnapshot log = look.log();
+        return new RemoteLogEvent.Tick(
+                new LeaderLogSnapshot(
                         log.startOffset(),
                         stableOffset,
                         log.highWatermark(),
@@ -103,7 +104,7 @@ final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
                 look.pointer(),
                 look.topic(),
                 look.wallMs(),
-                look.owesTail());
+                look.isTailPending());
     }
 
     @Override

@@ -1,30 +1,30 @@
 package io.lograft.broker.sim.transaction;
 
 import io.grpc.BindableService;
-import io.lograft.broker.app.member.ClusterMember;
-import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
-import io.lograft.broker.group.runtime.GroupCoordinators;
-import io.lograft.broker.group.service.GroupCoordination;
-import io.lograft.broker.participant.Participant;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionFlow;
-import io.lograft.broker.participant.TransactionOverview;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalIdOverview;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transaction.TransactionSettings;
-import io.lograft.broker.transaction.runtime.TransactionCoordinators;
-import io.lograft.broker.transaction.service.TransactionCoordination;
-import io.lograft.metadata.command.CommandReply;
+import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
+import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -49,44 +49,44 @@ public final class SimTransactionHost {
     private final SimWorld world;
     private final SimProcess process;
     private final Mutation mutation;
-    private final TransactionCoordinators coordinators;
-    private final TransactionCoordination transactions;
-    private final GroupCoordination groups;
+    private final TransactionCoordinatorRuntime coordinators;
+    private final TransactionCoordinatorService transactions;
+    private final GroupCoordinatorService groups;
 
     public SimTransactionHost(SimCluster cluster, SimProcess process) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.process = process;
         this.mutation = cluster.mutation();
-        ClusterMember member = process.member();
+        BrokerReplicationStack member = process.member();
         EventLoopGroup loops = process.threads().loops("coordinator", world.between(1, 2), member.clocks());
-        GroupCoordinators groupCoordinators = new GroupCoordinators(
+        GroupCoordinatorRuntime groupCoordinators = new GroupCoordinatorRuntime(
                 loops,
-                member.clocks()::isSound,
+                member.clocks()::isTrusted,
                 this::image,
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> new ClassicGroup(groupId),
                 (reader, topic) -> true,
-                GroupBudget.unlimited());
+                GroupCoordinatorMemoryBudget.unlimited());
         member.registry().watch(groupCoordinators);
         CoordinatorTopic groupTopic = topic(InternalTopic.OFFSETS);
-        coordinators = TransactionCoordinators.attach(
-                new TransactionCoordinators.Cluster(
+        coordinators = TransactionCoordinatorRuntime.attach(
+                new TransactionCoordinatorRuntime.Cluster(
                         process.brokerId(),
                         this::image,
                         this::barrier,
                         member.peers(),
                         topic(InternalTopic.TRANSACTIONS),
                         groupTopic),
-                new TransactionCoordinators.Local(
+                new TransactionCoordinatorRuntime.Local(
                         member.registry(),
                         member.coordinatorPort(),
                         groupCoordinators,
                         loops,
-                        member.clocks()::isSound),
+                        member.clocks()::isTrusted),
                 TransactionSettings.DEFAULT);
-        groups = new GroupCoordination(groupCoordinators, groupTopic, this::barrier);
-        transactions = new TransactionCoordination(
+        groups = new GroupCoordinatorService(groupCoordinators, groupTopic, this::barrier);
+        transactions = new TransactionCoordinatorService(
                 coordinators, groupCoordinators, member.registry(), this::freshProducerId, this::image);
     }
 
@@ -99,7 +99,7 @@ public final class SimTransactionHost {
         return new CoordinatorTopic(
                 topic,
                 this::image,
-                create -> CompletableFuture.completedFuture(CommandReply.OK),
+                create -> CompletableFuture.completedFuture(MetadataCommandReply.OK),
                 new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
     }
 
@@ -140,19 +140,19 @@ public final class SimTransactionHost {
         }
         return transactions
                 .describe(id)
-                .thenCompose(reply -> reply instanceof TransactionReply.Described(TransactionOverview known)
-                                && known.state() == TransactionOverview.State.ONGOING
+                .thenCompose(reply -> reply instanceof TransactionReply.Described(TransactionalIdOverview known)
+                                && known.state() == TransactionalIdOverview.State.ONGOING
                         ? CompletableFuture.completedFuture(new TransactionReply.Granted(known.producer()))
                         : transactions.init(id, inForceMs, present));
     }
 
     CompletableFuture<TransactionReply> add(
-            String id, ProducerEpoch producer, List<Participant> participants, long connection) {
+            String id, ProducerEpoch producer, List<TransactionParticipant> participants, long connection) {
         return transactions.add(id, producer, participants, connection);
     }
 
     CompletableFuture<TransactionReply> end(
-            String id, ProducerEpoch producer, Outcome outcome, TransactionFlow flow, long connection) {
+            String id, ProducerEpoch producer, Outcome outcome, TransactionProtocolVersion flow, long connection) {
         long seen = mutation == Mutation.CONNECTIONS_NOT_COMPARED ? TransactionRequest.NO_CONNECTION : connection;
         return transactions
                 .end(id, producer, outcome, flow, seen)
@@ -164,7 +164,7 @@ public final class SimTransactionHost {
     }
 
     CompletableFuture<GroupReply> commitOffsets(
-            String id, ProducerEpoch producer, TransactionFlow flow, GroupRequest.CommitOffsets commit) {
+            String id, ProducerEpoch producer, TransactionProtocolVersion flow, GroupRequest.CommitOffsets commit) {
         if (mutation == Mutation.OFFSETS_COMMITTED_AT_ONCE) {
             return groups.handle(commit, new CompletableFuture<>());
         }

@@ -2,9 +2,9 @@ package io.lograft.broker.sim.transaction;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.KeyedRecord;
@@ -44,7 +44,7 @@ final class SimTransactionalProducer {
     private final SimTransactions run;
     private final TransactionChecker checker;
     private final SimTransactions.Id id;
-    private final TransactionFlow flow;
+    private final TransactionProtocolVersion flow;
     private final int timeoutMs;
     private final SimClientLink coordinator;
     private final SimClientLink group;
@@ -64,7 +64,7 @@ final class SimTransactionalProducer {
         this.run = run;
         this.checker = cluster.transactionChecker();
         this.id = id;
-        this.flow = world.chance(0.5) ? TransactionFlow.V2 : TransactionFlow.CLASSIC;
+        this.flow = world.chance(0.5) ? TransactionProtocolVersion.V2 : TransactionProtocolVersion.CLASSIC;
         this.timeoutMs = world.chance(0.5) ? 20_000 : world.between(500, 10_000);
         this.coordinator = run.link(id.coordinator());
         this.group = run.link(run.groupPartition());
@@ -160,14 +160,14 @@ final class SimTransactionalProducer {
         void begin() {
             cluster.userPartitions().stream().filter(any -> world.chance(0.7)).forEach(partitions::add);
             transaction.hasOffset = partitions.isEmpty() || world.chance(0.5);
-            if (flow == TransactionFlow.V2 && world.chance(0.7)) {
+            if (flow == TransactionProtocolVersion.V2 && world.chance(0.7)) {
                 write();
                 return;
             }
-            List<Participant> participants = new ArrayList<>();
-            partitions.forEach(partition -> participants.add(new Participant.Partition(partition)));
+            List<TransactionParticipant> participants = new ArrayList<>();
+            partitions.forEach(partition -> participants.add(new TransactionParticipant.Partition(partition)));
             if (transaction.hasOffset) {
-                participants.add(new Participant.Group(SimTransactions.GROUP));
+                participants.add(new TransactionParticipant.Group(SimTransactions.GROUP));
             }
             // The coordinator may change between two adds.
             int first = world.between(1, participants.size());
@@ -177,7 +177,7 @@ final class SimTransactionalProducer {
             add(participants.subList(0, first), rest);
         }
 
-        private void add(List<Participant> participants, Runnable next) {
+        private void add(List<TransactionParticipant> participants, Runnable next) {
             ask(
                     "add " + participants + " to " + transaction,
                     at -> at.host().add(id.name(), writer, participants, at.connection()),
@@ -321,7 +321,7 @@ final class SimTransactionalProducer {
         /** The coordinator remembers one ended transaction, and a successor or a stray Add may have begun another. */
         private boolean isDefiniteAfterRepeat(ErrorCode code) {
             boolean isFenced = code == ErrorCode.PRODUCER_FENCED || code == ErrorCode.UNKNOWN_TRANSACTIONAL_ID;
-            return !isFenced && !(flow == TransactionFlow.CLASSIC && hasStrayAdd);
+            return !isFenced && !(flow == TransactionProtocolVersion.CLASSIC && hasStrayAdd);
         }
 
         private void abort() {
@@ -336,7 +336,7 @@ final class SimTransactionalProducer {
         private void end(Outcome outcome, BiConsumer<TransactionReply, Boolean> answer) {
             ask(
                     outcome + " " + transaction,
-                    at -> flow == TransactionFlow.CLASSIC && at.isOfEarlierLeader()
+                    at -> flow == TransactionProtocolVersion.CLASSIC && at.isOfEarlierLeader()
                             ? new CompletableFuture<>()
                             : at.host().end(id.name(), writer, outcome, flow, at.connection()),
                     answer);
@@ -345,7 +345,7 @@ final class SimTransactionalProducer {
         private void ended(TransactionReply reply) {
             if (!(reply instanceof TransactionReply.Granted(ProducerEpoch next))) {
                 renew();
-            } else if (flow == TransactionFlow.V2) {
+            } else if (flow == TransactionProtocolVersion.V2) {
                 continueAs(next);
             } else if (hasStrayWrite) {
                 renew();

@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.transaction;
 
 import io.lograft.broker.log.CommittedRead;
-import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -134,7 +134,7 @@ public final class TransactionChecker {
         long offset = replica.log().real().logStartOffset();
         while (!isSuspended && offset < stableOffset) {
             CommittedRead read = readCommitted(replica, offset, stableOffset);
-            if (!(read.read() instanceof LogRead.Batches found) || found.sizeBytes() == 0) {
+            if (!(read.read() instanceof LogReadResult.Batches found) || found.sizeBytes() == 0) {
                 // The last stable offset lies within a batch, where the log starts.
                 return;
             }

@@ -20,16 +20,18 @@ public final class TransactionMistakes {
         if (mutation == Mutation.HELD_TAKEN_FOR_ORPHAN
                 && event
                         instanceof
-                        ReplicaEvent.CoordinatorAnswered(ReplicaEffect.AskOutcome asked, TransactionReply.Held held)) {
+                        ReplicaEvent.CoordinatorReplied(
+                                ReplicaEffect.RequestOutcome asked,
+                                TransactionReply.Held held)) {
             TransactionDecision abort = new TransactionDecision(
                     asked.producer(), asked.producer().epoch(), Math.max(asked.lastMarkerNumber(), 0), Outcome.ABORT);
-            return new ReplicaEvent.CoordinatorAnswered(asked, new TransactionReply.Orphaned(abort));
+            return new ReplicaEvent.CoordinatorReplied(asked, new TransactionReply.Orphaned(abort));
         }
         if (mutation == Mutation.ORPHANS_NOT_ENDED
                 && event
                         instanceof
-                        ReplicaEvent.CoordinatorAnswered(ReplicaEffect.AskOutcome asked, TransactionReply any)) {
-            return new ReplicaEvent.CoordinatorAnswered(asked, new TransactionReply.Held("any"));
+                        ReplicaEvent.CoordinatorReplied(ReplicaEffect.RequestOutcome asked, TransactionReply any)) {
+            return new ReplicaEvent.CoordinatorReplied(asked, new TransactionReply.Held("any"));
         }
         if ((mutation == Mutation.DECISIONS_NOT_AWAITED || mutation == Mutation.QUEUE_STATE_NOT_AWAITED)
                 && event instanceof ReplicaEvent.Produced write

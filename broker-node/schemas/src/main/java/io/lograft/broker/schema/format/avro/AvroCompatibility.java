@@ -1,8 +1,8 @@
 package io.lograft.broker.schema.format.avro;
 
-import io.lograft.broker.schema.format.ComparedPairs;
-import io.lograft.broker.schema.format.Comparison;
-import io.lograft.broker.schema.format.Findings;
+import io.lograft.broker.schema.format.SchemaComparisonCache;
+import io.lograft.broker.schema.format.SchemaComparisonContext;
+import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -28,24 +28,24 @@ final class AvroCompatibility {
             Schema.Type.BYTES, Set.of(Schema.Type.STRING),
             Schema.Type.STRING, Set.of(Schema.Type.BYTES));
 
-    private final Comparison comparison;
-    private final ComparedPairs<Schema> pairs;
+    private final SchemaComparisonContext comparison;
+    private final SchemaComparisonCache<Schema> pairs;
     private final IdentityHashMap<Schema, Map<String, List<Schema>>> branchesByName = new IdentityHashMap<>();
 
-    private AvroCompatibility(Comparison comparison) {
+    private AvroCompatibility(SchemaComparisonContext comparison) {
         this.comparison = comparison;
-        this.pairs = new ComparedPairs<>(comparison, this::types);
+        this.pairs = new SchemaComparisonCache<>(comparison, this::types);
     }
 
-    static Findings of(Schema reader, Schema writer, Comparison comparison) {
+    static SchemaCompatibilityIssues of(Schema reader, Schema writer, SchemaComparisonContext comparison) {
         return new AvroCompatibility(comparison).pairs.compare(reader, writer);
     }
 
-    private Findings types(Schema reader, Schema writer) {
+    private SchemaCompatibilityIssues types(Schema reader, Schema writer) {
         if (writer.isUnion()) {
             return writer.getTypes().stream()
                     .map(branch -> pairs.compare(reader, branch))
-                    .reduce(Findings.NONE, Findings::and);
+                    .reduce(SchemaCompatibilityIssues.NONE, SchemaCompatibilityIssues::and);
         }
         if (reader.isUnion()) {
             return someBranch(reader, writer);
@@ -53,7 +53,7 @@ final class AvroCompatibility {
         if (reader.getType() != writer.getType()) {
             return PROMOTIONS.getOrDefault(reader.getType(), Set.of()).contains(writer.getType())
                     ? logicalTypes(reader, writer)
-                    : Findings.refusal(
+                    : SchemaCompatibilityIssues.refusal(
                             "is " + comparison.contrast(reader.getName(), writer.getName()),
                             "keep the type, or add a field with another name and a default");
         }
@@ -69,12 +69,12 @@ final class AvroCompatibility {
         };
     }
 
-    private Findings someBranch(Schema union, Schema writer) {
-        Findings closest = Findings.refusal(
+    private SchemaCompatibilityIssues someBranch(Schema union, Schema writer) {
+        SchemaCompatibilityIssues closest = SchemaCompatibilityIssues.refusal(
                 "may be " + writer.getName() + " in " + comparison.writer() + ", but not in " + comparison.reader(),
-                comparison.cure("add that type to the union", "leave that type out"));
+                comparison.fixFor("add that type to the union", "leave that type out"));
         for (Schema branch : candidates(union, writer)) {
-            Findings found = pairs.compare(branch, writer);
+            SchemaCompatibilityIssues found = pairs.compare(branch, writer);
             if (found.isCompatible()) {
                 return found;
             }
@@ -115,25 +115,25 @@ final class AvroCompatibility {
         };
     }
 
-    private Findings names(Schema reader, Schema writer) {
+    private SchemaCompatibilityIssues names(Schema reader, Schema writer) {
         return reader.getName().equals(writer.getName()) || reader.getAliases().contains(writer.getFullName())
-                ? Findings.NONE
-                : Findings.refusal(
+                ? SchemaCompatibilityIssues.NONE
+                : SchemaCompatibilityIssues.refusal(
                         "has the type name " + comparison.contrast(reader.getFullName(), writer.getFullName()),
-                        comparison.cure(
+                        comparison.fixFor(
                                 "keep the name, or add \"aliases\": [\"" + writer.getFullName() + "\"]",
                                 "keep the name"));
     }
 
-    private Findings fields(Schema reader, Schema writer) {
-        Findings found = Findings.NONE;
+    private SchemaCompatibilityIssues fields(Schema reader, Schema writer) {
+        SchemaCompatibilityIssues found = SchemaCompatibilityIssues.NONE;
         for (Schema.Field field : reader.getFields()) {
             found = found.and(field(field, writer).within(field.name()));
         }
         return found;
     }
 
-    private Findings field(Schema.Field field, Schema writer) {
+    private SchemaCompatibilityIssues field(Schema.Field field, Schema writer) {
         comparison.step();
         List<Schema.Field> written = Stream.concat(Stream.of(field.name()), field.aliases().stream())
                 .map(writer::getField)
@@ -141,45 +141,46 @@ final class AvroCompatibility {
                 .distinct()
                 .toList();
         if (written.size() > 1) {
-            return Findings.refusal(
+            return SchemaCompatibilityIssues.refusal(
                     "matches several fields of " + comparison.writer() + " by its aliases", "keep only one of them");
         }
         if (written.size() == 1) {
             return pairs.compare(field.schema(), written.getFirst().schema());
         }
         return field.hasDefaultValue()
-                ? Findings.NONE
-                : Findings.refusal(
+                ? SchemaCompatibilityIssues.NONE
+                : SchemaCompatibilityIssues.refusal(
                         "has no default in " + comparison.reader() + ", and is missing from " + comparison.writer(),
-                        comparison.cure("give it a default", "keep the field, or first give it a default"));
+                        comparison.fixFor("give it a default", "keep the field, or first give it a default"));
     }
 
-    private Findings symbols(Schema reader, Schema writer) {
+    private SchemaCompatibilityIssues symbols(Schema reader, Schema writer) {
         List<String> lost = writer.getEnumSymbols().stream()
                 .filter(symbol -> !reader.hasEnumSymbol(symbol))
                 .toList();
         return lost.isEmpty() || (reader.getEnumDefault() != null && reader.hasEnumSymbol(reader.getEnumDefault()))
-                ? Findings.NONE
-                : Findings.refusal(
+                ? SchemaCompatibilityIssues.NONE
+                : SchemaCompatibilityIssues.refusal(
                         "has the symbols " + lost + " in " + comparison.writer() + ", but not in "
                                 + comparison.reader(),
-                        comparison.cure("keep them, or give the enum a default", "first give the enum a default"));
+                        comparison.fixFor("keep them, or give the enum a default", "first give the enum a default"));
     }
 
-    private Findings sizes(Schema reader, Schema writer) {
+    private SchemaCompatibilityIssues sizes(Schema reader, Schema writer) {
         return reader.getFixedSize() == writer.getFixedSize()
-                ? Findings.NONE
-                : Findings.refusal(
+                ? SchemaCompatibilityIssues.NONE
+                : SchemaCompatibilityIssues.refusal(
                         "has the size " + comparison.contrast(reader.getFixedSize(), writer.getFixedSize()),
                         "keep the size");
     }
 
-    private Findings logicalTypes(Schema reader, Schema writer) {
+    private SchemaCompatibilityIssues logicalTypes(Schema reader, Schema writer) {
         String read = logicalType(reader);
         String written = logicalType(writer);
         return read.isEmpty() || written.isEmpty() || read.equals(written)
-                ? Findings.NONE
-                : Findings.warning("is " + comparison.contrast(read, written) + ", so its values will be misread");
+                ? SchemaCompatibilityIssues.NONE
+                : SchemaCompatibilityIssues.warning(
+                        "is " + comparison.contrast(read, written) + ", so its values will be misread");
     }
 
     private static String logicalType(Schema schema) {

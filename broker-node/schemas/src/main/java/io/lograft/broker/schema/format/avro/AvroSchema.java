@@ -1,17 +1,17 @@
 package io.lograft.broker.schema.format.avro;
 
 import com.google.gson.stream.JsonWriter;
-import io.lograft.broker.schema.format.Comparison;
-import io.lograft.broker.schema.format.Findings;
+import io.lograft.broker.schema.format.BoundedStringWriter;
+import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.InvalidSchemaException;
-import io.lograft.broker.schema.format.JsonText;
-import io.lograft.broker.schema.format.LimitedText;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
-import io.lograft.broker.schema.format.PayloadSchema;
+import io.lograft.broker.schema.format.PayloadJsonRenderer;
+import io.lograft.broker.schema.format.SchemaComparisonContext;
+import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaSource;
-import io.lograft.broker.schema.format.SharedImports;
+import io.lograft.broker.schema.format.SchemaImportCache;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -21,31 +21,32 @@ import org.apache.avro.Schema;
  * A parsed Avro schema. Its fingerprint covers all properties, because Avro's Parsing Canonical Form drops defaults and
  * logical types.
  */
-public final class AvroSchema extends ParsedSchema implements PayloadSchema {
+public final class AvroSchema extends ParsedSchema implements PayloadJsonRenderer {
     private final String text;
     private final Schema root;
-    private final String meaning;
+    private final String fingerprint;
     private final int ownChars;
 
     private AvroSchema(String text, Schema root, int ownChars) throws InvalidSchemaException {
         this.text = text;
         this.root = root;
         this.ownChars = ownChars;
-        this.meaning = digest(JsonText.canonical(JsonText.parseSchema(root.toString())));
+        this.fingerprint = digest(CanonicalJson.canonical(CanonicalJson.parseSchema(root.toString())));
     }
 
-    public static AvroSchema parse(String source, List<SchemaSource> references, Origin origin, SharedImports shared)
+    public static AvroSchema parse(
+            String source, List<NamedSchemaText> references, Origin origin, SchemaImportCache shared)
             throws InvalidSchemaException {
-        String text = AvroText.plain(source);
+        String text = AvroSchemaParser.stripComments(source);
         if (origin == Origin.NEW) {
             // Avro's parser does not tell the line of a syntax error.
-            var unused = JsonText.parseSchema(text);
+            var unused = CanonicalJson.parseSchema(text);
         }
-        Optional<Schema> linked = AvroText.linked(text, references, origin, shared);
+        Optional<Schema> linked = AvroSchemaParser.parseWithSharedTypes(text, references, origin, shared);
         if (linked.isPresent()) {
             return new AvroSchema(text, linked.get(), text.length());
         }
-        Schema root = AvroText.copied(text, references, origin);
+        Schema root = AvroSchemaParser.parseWithCopiedTypes(text, references, origin);
         return new AvroSchema(text, root, root.toString().length());
     }
 
@@ -60,8 +61,8 @@ public final class AvroSchema extends ParsedSchema implements PayloadSchema {
     }
 
     @Override
-    public String meaning() {
-        return meaning;
+    public String fingerprint() {
+        return fingerprint;
     }
 
     @Override
@@ -84,13 +85,13 @@ public final class AvroSchema extends ParsedSchema implements PayloadSchema {
 
     @Override
     public void check(SchemaEnvelope envelope) throws IOException {
-        AvroPayloads.read(root, envelope.payload(), AvroSink.NONE);
+        AvroBinaryReader.read(root, envelope.payload(), AvroValueVisitor.NONE);
     }
 
     @Override
     public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
-        LimitedText json = new LimitedText(jsonCharsMax);
-        AvroPayloads.read(root, envelope.payload(), new AvroValues(new JsonWriter(json)));
+        BoundedStringWriter json = new BoundedStringWriter(jsonCharsMax);
+        AvroBinaryReader.read(root, envelope.payload(), new AvroJsonConverter(new JsonWriter(json)));
         return new Rendering(recordName(), json.toString());
     }
 
@@ -100,7 +101,7 @@ public final class AvroSchema extends ParsedSchema implements PayloadSchema {
     }
 
     @Override
-    protected Findings reading(ParsedSchema writer, Comparison comparison) {
+    protected SchemaCompatibilityIssues checkCanRead(ParsedSchema writer, SchemaComparisonContext comparison) {
         return AvroCompatibility.of(root, ((AvroSchema) writer).root, comparison);
     }
 }

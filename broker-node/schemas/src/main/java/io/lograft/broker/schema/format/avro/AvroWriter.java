@@ -4,8 +4,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.DecodeException;
-import io.lograft.broker.schema.format.JsonText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -19,8 +19,8 @@ import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 
 /**
- * Encodes JSON, in the form that {@link AvroValues} writes, as binary Avro. A union takes the first branch that matches
- * its value.
+ * Encodes JSON, in the form that {@link AvroJsonConverter} writes, as binary Avro. A union takes the first branch that
+ * matches its value.
  */
 final class AvroWriter {
     /** Unions within unions are tried again for each branch of the outer one. */
@@ -33,11 +33,13 @@ final class AvroWriter {
     }
 
     static byte[] encode(Schema root, String json) throws IOException {
-        JsonElement value = JsonText.parseRecord(json);
+        JsonElement value = CanonicalJson.parseRecord(json);
         AvroWriter writer = new AvroWriter(json.length());
         byte[] encoded = writer.encoded(root, value);
         // Confluent's serializers write a value that is only bytes without its length.
-        return root.getType() == Schema.Type.BYTES ? AvroValues.bytesOf(root, value.getAsJsonPrimitive()) : encoded;
+        return root.getType() == Schema.Type.BYTES
+                ? AvroJsonConverter.bytesOf(root, value.getAsJsonPrimitive())
+                : encoded;
     }
 
     private byte[] encoded(Schema schema, JsonElement value) throws IOException {
@@ -120,13 +122,13 @@ final class AvroWriter {
     private static void scalar(Schema schema, JsonPrimitive value, Encoder out) throws IOException {
         try {
             switch (schema.getType()) {
-                case INT -> out.writeInt(Math.toIntExact(AvroValues.wholeOf(schema, value)));
-                case LONG -> out.writeLong(AvroValues.wholeOf(schema, value));
-                case FLOAT -> out.writeFloat((float) AvroValues.realOf(value));
-                case DOUBLE -> out.writeDouble(AvroValues.realOf(value));
-                case BYTES -> out.writeBytes(AvroValues.bytesOf(schema, value));
+                case INT -> out.writeInt(Math.toIntExact(AvroJsonConverter.integerOf(schema, value)));
+                case LONG -> out.writeLong(AvroJsonConverter.integerOf(schema, value));
+                case FLOAT -> out.writeFloat((float) AvroJsonConverter.realOf(value));
+                case DOUBLE -> out.writeDouble(AvroJsonConverter.realOf(value));
+                case BYTES -> out.writeBytes(AvroJsonConverter.bytesOf(schema, value));
                 case FIXED -> {
-                    byte[] bytes = AvroValues.bytesOf(schema, value);
+                    byte[] bytes = AvroJsonConverter.bytesOf(schema, value);
                     require(bytes.length == schema.getFixedSize(), schema);
                     out.writeFixed(bytes);
                 }

@@ -1,15 +1,15 @@
 package io.lograft.broker.schema.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lograft.broker.schema.format.Comparison;
+import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.DecodeException;
-import io.lograft.broker.schema.format.Findings;
 import io.lograft.broker.schema.format.InvalidSchemaException;
-import io.lograft.broker.schema.format.JsonText;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaComparisonContext;
+import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,24 +18,24 @@ import java.util.List;
 /** A JSON Schema of the drafts 4 to 2020-12. */
 public final class JsonSchema extends ParsedSchema {
     private final String text;
-    private final String meaning;
+    private final String fingerprint;
     private final String title;
-    private final JsonDraft draft;
-    private final JsonDocuments documents;
+    private final JsonSchemaDraftVersion draft;
+    private final BundledJsonSchema documents;
     private final JsonValidator validator;
 
-    private JsonSchema(String text, List<SchemaSource> references, Origin origin)
+    private JsonSchema(String text, List<NamedSchemaText> references, Origin origin)
             throws InvalidSchemaException, IOException {
         this.text = text;
-        this.meaning = digest(JsonText.canonical(JsonText.parseSchema(text)));
-        JsonNode root = JsonTrees.schema(text);
+        this.fingerprint = digest(CanonicalJson.canonical(CanonicalJson.parseSchema(text)));
+        JsonNode root = JsonTreeParser.schema(text);
         if (!root.isObject() && !root.isBoolean()) {
             throw new InvalidSchemaException("it is no JSON object");
         }
         this.title = root.path("title").asText("");
         // Registries take draft 7 unless the schema names another.
-        this.draft = JsonDraft.of(root, JsonDraft.V7);
-        JsonResources resources = new JsonResources(root, draft, references);
+        this.draft = JsonSchemaDraftVersion.of(root, JsonSchemaDraftVersion.V7);
+        JsonSchemaRefResolver resources = new JsonSchemaRefResolver(root, draft, references);
         if (origin == Origin.NEW) {
             if (root.path("type").asText("").matches("record|enum|fixed")) {
                 throw new InvalidSchemaException(
@@ -44,11 +44,11 @@ public final class JsonSchema extends ParsedSchema {
             JsonValidator.ofSchemas(draft).check(root, text.length());
             resources.check();
         }
-        this.documents = JsonJoiner.join(root, resources);
+        this.documents = JsonSchemaBundler.bundle(root, resources);
         this.validator = JsonValidator.of(documents);
     }
 
-    public static JsonSchema parse(String text, List<SchemaSource> references, Origin origin)
+    public static JsonSchema parse(String text, List<NamedSchemaText> references, Origin origin)
             throws InvalidSchemaException {
         try {
             return new JsonSchema(text, references, origin);
@@ -73,8 +73,8 @@ public final class JsonSchema extends ParsedSchema {
     }
 
     @Override
-    public String meaning() {
-        return meaning;
+    public String fingerprint() {
+        return fingerprint;
     }
 
     @Override
@@ -98,7 +98,7 @@ public final class JsonSchema extends ParsedSchema {
     }
 
     private void check(ByteBuffer payload) throws DecodeException {
-        validator.check(JsonTrees.payload(payload, draft), payload.remaining());
+        validator.check(JsonTreeParser.payload(payload, draft), payload.remaining());
     }
 
     @Override
@@ -109,7 +109,7 @@ public final class JsonSchema extends ParsedSchema {
     }
 
     @Override
-    protected Findings reading(ParsedSchema writer, Comparison comparison) {
-        return JsonCompatibility.of(documents, ((JsonSchema) writer).documents, comparison);
+    protected SchemaCompatibilityIssues checkCanRead(ParsedSchema writer, SchemaComparisonContext comparison) {
+        return JsonSchemaCompatibility.of(documents, ((JsonSchema) writer).documents, comparison);
     }
 }

@@ -13,8 +13,8 @@ import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.path.PathType;
-import io.lograft.broker.schema.format.AbandonedWork;
 import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +29,7 @@ final class JsonValidator {
     private static final int STEPS_PER_BYTE = 100;
 
     private static final SchemaRegistryConfig CONFIG = SchemaRegistryConfig.builder()
-            .regularExpressionFactory(expression -> JsonPatterns.compile(expression)::test)
+            .regularExpressionFactory(expression -> JsonSchemaRegexCompiler.compile(expression)::test)
             .preloadSchema(false)
             .pathType(PathType.JSON_PATH)
             .locale(Locale.ENGLISH)
@@ -41,16 +41,16 @@ final class JsonValidator {
             .build();
 
     private static final SchemaRegistry NEWEST = library(Dialects.getDraft202012());
-    private static final Map<JsonDraft, JsonValidator> OF_SCHEMAS = Map.of(
-            JsonDraft.V4,
+    private static final Map<JsonSchemaDraftVersion, JsonValidator> OF_SCHEMAS = Map.of(
+            JsonSchemaDraftVersion.V4,
             metaschema(Dialects.getDraft4()),
-            JsonDraft.V6,
+            JsonSchemaDraftVersion.V6,
             metaschema(Dialects.getDraft6()),
-            JsonDraft.V7,
+            JsonSchemaDraftVersion.V7,
             metaschema(Dialects.getDraft7()),
-            JsonDraft.V2019,
+            JsonSchemaDraftVersion.V2019,
             metaschema(Dialects.getDraft201909()),
-            JsonDraft.V2020,
+            JsonSchemaDraftVersion.V2020,
             metaschema(Dialects.getDraft202012()));
 
     /** Branches within branches can take exponential time. */
@@ -64,7 +64,7 @@ final class JsonValidator {
 
         @Override
         public void evaluationPathAddLast(String keyword) {
-            AbandonedWork.check();
+            SchemaTaskTimeoutException.throwIfInterrupted();
             if (--stepsLeft < 0) {
                 throw new IllegalArgumentException("it takes too long to validate by this schema");
             }
@@ -78,12 +78,12 @@ final class JsonValidator {
         this.schema = schema;
     }
 
-    static JsonValidator of(JsonDocuments schema) {
+    static JsonValidator of(BundledJsonSchema schema) {
         return new JsonValidator(NEWEST.getSchema(schema.joined()));
     }
 
     /** Validates the schemas of a draft. */
-    static JsonValidator ofSchemas(JsonDraft draft) {
+    static JsonValidator ofSchemas(JsonSchemaDraftVersion draft) {
         return OF_SCHEMAS.get(draft);
     }
 

@@ -1,17 +1,17 @@
 package io.lograft.broker.schema.format.parser;
 
-import io.lograft.broker.schema.format.AbandonedWork;
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.ParsedSchema.Origin;
-import io.lograft.broker.schema.format.PayloadSchema;
+import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.schema.format.SchemaImportCache;
 import io.lograft.broker.schema.format.SchemaLimits;
-import io.lograft.broker.schema.format.SchemaSource;
-import io.lograft.broker.schema.format.SharedImports;
+import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import io.lograft.broker.schema.format.avro.AvroSchema;
-import io.lograft.broker.schema.format.json.JsonPayloads;
+import io.lograft.broker.schema.format.json.JsonPayloadCompactor;
 import io.lograft.broker.schema.format.json.JsonSchema;
 import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
 import java.util.List;
@@ -26,34 +26,36 @@ public final class SchemaParser {
     private SchemaParser() {}
 
     /** Parses a stored schema as far as decoding needs it. JSON is readable without a schema. */
-    public static PayloadSchema forDecoding(SchemaFormat format, String text, List<SchemaSource> references)
+    public static PayloadJsonRenderer forDecoding(SchemaFormat format, String text, List<NamedSchemaText> references)
             throws InvalidSchemaException {
-        return format == SchemaFormat.JSON ? new JsonPayloads() : (PayloadSchema) ofStored(format, text, references);
+        return format == SchemaFormat.JSON
+                ? new JsonPayloadCompactor()
+                : (PayloadJsonRenderer) ofStored(format, text, references);
     }
 
     /** Parses a schema that is to be registered. It must be valid, and within the {@link SchemaLimits}. */
-    public static ParsedSchema ofNew(SchemaFormat format, String text, List<SchemaSource> references)
+    public static ParsedSchema ofNew(SchemaFormat format, String text, List<NamedSchemaText> references)
             throws InvalidSchemaException {
         SchemaLimits.check(format, text, references);
-        return parse(format, text, references, Origin.NEW, SharedImports.NONE);
+        return parse(format, text, references, Origin.NEW, SchemaImportCache.NONE);
     }
 
     /** Parses a schema that is stored, imported or looked up. It may have invalid defaults and names. */
-    public static ParsedSchema ofStored(SchemaFormat format, String text, List<SchemaSource> references)
+    public static ParsedSchema ofStored(SchemaFormat format, String text, List<NamedSchemaText> references)
             throws InvalidSchemaException {
-        return ofStored(format, text, references, SharedImports.NONE);
+        return ofStored(format, text, references, SchemaImportCache.NONE);
     }
 
     public static ParsedSchema ofStored(
-            SchemaFormat format, String text, List<SchemaSource> references, SharedImports shared)
+            SchemaFormat format, String text, List<NamedSchemaText> references, SchemaImportCache shared)
             throws InvalidSchemaException {
         return parse(format, text, references, Origin.STORED, shared);
     }
 
     private static ParsedSchema parse(
-            SchemaFormat format, String text, List<SchemaSource> references, Origin origin, SharedImports shared)
+            SchemaFormat format, String text, List<NamedSchemaText> references, Origin origin, SchemaImportCache shared)
             throws InvalidSchemaException {
-        AbandonedWork.check();
+        SchemaTaskTimeoutException.throwIfInterrupted();
         if (text.isBlank()) {
             throw new InvalidSchemaException("it is empty");
         }
@@ -63,7 +65,7 @@ public final class SchemaParser {
                 case PROTOBUF -> ProtobufSchema.parse(text, references, origin, shared);
                 case JSON -> JsonSchema.parse(text, references, origin);
             };
-        } catch (AbandonedWork stopped) {
+        } catch (SchemaTaskTimeoutException stopped) {
             throw stopped;
         } catch (RuntimeException invalid) {
             // The libraries report bad schemas with unchecked exceptions of many kinds.

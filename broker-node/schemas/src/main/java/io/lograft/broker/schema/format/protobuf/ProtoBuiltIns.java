@@ -32,8 +32,8 @@ import com.google.type.PostalAddressProto;
 import com.google.type.QuaternionProto;
 import com.google.type.TimeOfDayProto;
 import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
-import io.lograft.broker.schema.format.SchemaSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -92,18 +92,18 @@ final class ProtoBuiltIns {
                     bool legacy_unmarshal_json_enum = 1; APILevel api_level = 2; StripEnumPrefix strip_enum_prefix = 3;
                     OptimizeMode optimize_mode = 4;
                     """),
-            new SchemaSource(
+            new NamedSchemaText(
                     "confluent/type/decimal.proto",
                     "syntax = 'proto3'; package confluent.type;"
                             + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }"),
-            new SchemaSource(
+            new NamedSchemaText(
                     "confluent/types/decimal.proto",
                     "syntax = 'proto3'; import public 'confluent/type/decimal.proto';"),
-            new SchemaSource(
+            new NamedSchemaText(
                     "confluent/type/variant.proto",
                     "syntax = 'proto3'; package confluent.type;"
                             + " message Variant { bytes metadata = 1; bytes value = 2; }"),
-            new SchemaSource("confluent/meta.proto", """
+            new NamedSchemaText("confluent/meta.proto", """
                     syntax = 'proto3'; package confluent; import 'google/protobuf/descriptor.proto';
                     message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; repeated Rule rules = 4; }
                     message Rule { string name = 1; string doc = 2; string expr = 3; string sql = 4; }
@@ -116,12 +116,12 @@ final class ProtoBuiltIns {
 
     private ProtoBuiltIns() {}
 
-    private static Map<String, FileDescriptor> known(SchemaSource... sources) {
+    private static Map<String, FileDescriptor> known(NamedSchemaText... sources) {
         Map<String, FileDescriptor> files = new HashMap<>();
         COMPILED.forEach(file -> files.put(file.getName(), file));
-        for (SchemaSource source : sources) {
+        for (NamedSchemaText source : sources) {
             try {
-                files.put(source.name(), new ProtoFiles(files).link(source, ParsedSchema.Origin.NEW));
+                files.put(source.name(), new ProtoFileLinker(files).link(source, ParsedSchema.Origin.NEW));
             } catch (InvalidSchemaException invalid) {
                 throw new IllegalStateException(source.name(), invalid);
             }
@@ -130,8 +130,8 @@ final class ProtoBuiltIns {
     }
 
     /** Declares only the names and numbers, which is enough to encode the options. */
-    private static SchemaSource features(String language, String type, String extension, String members) {
-        return new SchemaSource(
+    private static NamedSchemaText features(String language, String type, String extension, String members) {
+        return new NamedSchemaText(
                 "google/protobuf/" + language + "_features.proto",
                 "edition = '2023'; package pb; import 'google/protobuf/descriptor.proto';"
                         + String.format(

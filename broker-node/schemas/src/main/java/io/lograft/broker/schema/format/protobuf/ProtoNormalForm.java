@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * @param unknownOptions options in the text that no import defines
  */
 record ProtoNormalForm(FileDescriptorProto descriptor, List<String> unknownOptions) {
-    static ProtoNormalForm of(FileDescriptor file, ProtoOptions options) throws InvalidProtocolBufferException {
+    static ProtoNormalForm of(FileDescriptor file, ProtoOptionResolver options) throws InvalidProtocolBufferException {
         FileDescriptorProto.Builder normal =
                 file.toProto().toBuilder().clearSourceCodeInfo().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         if (normal.getSyntax().isEmpty() || normal.getSyntax().equals("proto2")) {
@@ -94,7 +94,7 @@ record ProtoNormalForm(FileDescriptorProto descriptor, List<String> unknownOptio
      * Returns a text that is equal for equivalent schemas. It ignores the file's name, and the order of imports, fields
      * and enums. The order of messages matters, because records identify theirs by index.
      */
-    String meaning() {
+    String canonicalText() {
         FileDescriptorProto.Builder file = descriptor.toBuilder()
                 .clearName()
                 .clearPublicDependency()

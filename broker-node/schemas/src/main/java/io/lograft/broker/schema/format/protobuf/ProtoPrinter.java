@@ -36,16 +36,16 @@ import java.util.stream.Stream;
  */
 final class ProtoPrinter {
     private final FileDescriptorProto source;
-    private final ProtoOptions options;
+    private final ProtoOptionResolver options;
     private final StringBuilder out = new StringBuilder();
     private int depth;
 
-    private ProtoPrinter(FileDescriptor file, ProtoOptions options) {
+    private ProtoPrinter(FileDescriptor file, ProtoOptionResolver options) {
         this.source = file.toProto();
         this.options = options;
     }
 
-    static String print(FileDescriptor file, ProtoOptions options) throws IOException {
+    static String print(FileDescriptor file, ProtoOptionResolver options) throws IOException {
         ProtoPrinter printer = new ProtoPrinter(file, options);
         printer.header();
         Deque<Descriptor> types = printer.declared(file.getMessageTypes(), file.getExtensions().stream());
@@ -105,7 +105,8 @@ final class ProtoPrinter {
             enumType(symbols);
         }
         DescriptorProto proto = type.toProto();
-        int max = proto.getOptions().getMessageSetWireFormat() ? Integer.MAX_VALUE - 1 : ProtoText.FIELD_NUMBER_MAX;
+        int max =
+                proto.getOptions().getMessageSetWireFormat() ? Integer.MAX_VALUE - 1 : ProtoFileParser.FIELD_NUMBER_MAX;
         for (DescriptorProto.ExtensionRange range : proto.getExtensionRangeList()) {
             line("extensions " + range(range.getStart(), range.getEnd() - 1, max)
                     + bracketed(options.printed(range.getOptions())) + ";");

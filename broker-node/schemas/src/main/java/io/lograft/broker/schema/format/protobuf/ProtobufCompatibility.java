@@ -4,9 +4,9 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
-import io.lograft.broker.schema.format.ComparedPairs;
-import io.lograft.broker.schema.format.Comparison;
-import io.lograft.broker.schema.format.Findings;
+import io.lograft.broker.schema.format.SchemaComparisonCache;
+import io.lograft.broker.schema.format.SchemaComparisonContext;
+import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,47 +19,49 @@ import java.util.stream.Collectors;
 final class ProtobufCompatibility {
     private static final String NEW_FIELD = "keep it as it was, and add a field with a new number";
 
-    private final Comparison comparison;
-    private final ComparedPairs<Descriptor> pairs;
+    private final SchemaComparisonContext comparison;
+    private final SchemaComparisonCache<Descriptor> pairs;
 
-    private ProtobufCompatibility(Comparison comparison) {
+    private ProtobufCompatibility(SchemaComparisonContext comparison) {
         this.comparison = comparison;
-        this.pairs = new ComparedPairs<>(comparison, this::messages);
+        this.pairs = new SchemaComparisonCache<>(comparison, this::messages);
     }
 
-    static Findings of(FileDescriptor reader, FileDescriptor writer, Comparison comparison) {
+    static SchemaCompatibilityIssues of(
+            FileDescriptor reader, FileDescriptor writer, SchemaComparisonContext comparison) {
         if (!reader.getPackage().equals(writer.getPackage())) {
-            return Findings.refusal(
+            return SchemaCompatibilityIssues.refusal(
                     "has the package "
                             + comparison.contrast("'" + reader.getPackage() + "'", "'" + writer.getPackage() + "'"),
                     "keep the package");
         }
         Map<String, Descriptor> known =
-                ProtoFiles.messages(reader).collect(Collectors.toMap(Descriptor::getFullName, type -> type));
+                ProtoFileLinker.messages(reader).collect(Collectors.toMap(Descriptor::getFullName, type -> type));
         ProtobufCompatibility rules = new ProtobufCompatibility(comparison);
-        return ProtoFiles.messages(writer)
+        return ProtoFileLinker.messages(writer)
                 .filter(type -> !type.getOptions().getMapEntry())
                 .map(type -> known.containsKey(type.getFullName())
                         ? rules.pairs
                                 .compare(known.get(type.getFullName()), type)
                                 .within(type.getName())
                         : rules.missing(type))
-                .reduce(Findings.NONE, Findings::and);
+                .reduce(SchemaCompatibilityIssues.NONE, SchemaCompatibilityIssues::and);
     }
 
-    private Findings missing(Descriptor type) {
-        return Findings.refusal(
+    private SchemaCompatibilityIssues missing(Descriptor type) {
+        return SchemaCompatibilityIssues.refusal(
                 "has the message " + type.getFullName() + " in " + comparison.writer() + ", but not in "
                         + comparison.reader(),
-                comparison.cure("keep the message", "put the new message into a schema of its own"));
+                comparison.fixFor("keep the message", "put the new message into a schema of its own"));
     }
 
-    private Findings messages(Descriptor reader, Descriptor writer) {
-        Findings found = Findings.NONE;
+    private SchemaCompatibilityIssues messages(Descriptor reader, Descriptor writer) {
+        SchemaCompatibilityIssues found = SchemaCompatibilityIssues.NONE;
         for (FieldDescriptor read : reader.getFields()) {
             comparison.step();
             FieldDescriptor written = writer.findFieldByNumber(read.getNumber());
-            Findings ofField = written == null ? alone(read, comparison.reader()) : fields(read, written);
+            SchemaCompatibilityIssues ofField =
+                    written == null ? alone(read, comparison.reader()) : fields(read, written);
             found = found.and(ofField.within(read.getName()));
         }
         for (FieldDescriptor written : writer.getFields()) {
@@ -79,24 +81,26 @@ final class ProtobufCompatibility {
         return found;
     }
 
-    private static Findings alone(FieldDescriptor field, String schema) {
+    private static SchemaCompatibilityIssues alone(FieldDescriptor field, String schema) {
         return field.isRequired()
-                ? Findings.refusal("is required, and is only in " + schema, "add and remove only optional fields")
-                : Findings.NONE;
+                ? SchemaCompatibilityIssues.refusal(
+                        "is required, and is only in " + schema, "add and remove only optional fields")
+                : SchemaCompatibilityIssues.NONE;
     }
 
-    private Findings fields(FieldDescriptor reader, FieldDescriptor writer) {
+    private SchemaCompatibilityIssues fields(FieldDescriptor reader, FieldDescriptor writer) {
         if (!encoding(reader).equals(encoding(writer))) {
-            return Findings.refusal(
+            return SchemaCompatibilityIssues.refusal(
                     "is " + comparison.contrast(ProtoPrinter.typeName(reader, ""), ProtoPrinter.typeName(writer, "")),
                     NEW_FIELD);
         }
         if (reader.isRequired() && !writer.isRequired()) {
-            return Findings.refusal("is " + comparison.contrast("required", ProtoPrinter.label(writer)), NEW_FIELD);
+            return SchemaCompatibilityIssues.refusal(
+                    "is " + comparison.contrast("required", ProtoPrinter.label(writer)), NEW_FIELD);
         }
         return switch (reader.getJavaType()) {
             case MESSAGE -> pairs.compare(reader.getMessageType(), writer.getMessageType());
-            case STRING, BYTE_STRING -> Findings.NONE;
+            case STRING, BYTE_STRING -> SchemaCompatibilityIssues.NONE;
             default -> labels(reader, writer);
         };
     }
@@ -118,20 +122,20 @@ final class ProtobufCompatibility {
     }
 
     /** Repeated numbers may be packed, which a single number is not. */
-    private Findings labels(FieldDescriptor reader, FieldDescriptor writer) {
+    private SchemaCompatibilityIssues labels(FieldDescriptor reader, FieldDescriptor writer) {
         String read = ProtoPrinter.label(reader);
         String written = ProtoPrinter.label(writer);
         if (read.equals(written)) {
-            return Findings.NONE;
+            return SchemaCompatibilityIssues.NONE;
         }
         String problem = "is " + comparison.contrast(read, written);
         return ProtoPrinter.hasLabel(reader) && ProtoPrinter.hasLabel(writer)
-                ? Findings.refusal(problem, NEW_FIELD)
-                : Findings.warning(problem + ", so values may be lost");
+                ? SchemaCompatibilityIssues.refusal(problem, NEW_FIELD)
+                : SchemaCompatibilityIssues.warning(problem + ", so values may be lost");
     }
 
     /** A record may have several of the moved fields set, and a oneof keeps only one. The writer's namesake may be null. */
-    private Findings movedInto(OneofDescriptor oneOf, Descriptor writer, OneofDescriptor namesake) {
+    private SchemaCompatibilityIssues movedInto(OneofDescriptor oneOf, Descriptor writer, OneofDescriptor namesake) {
         List<FieldDescriptor> written = oneOf.getFields().stream()
                 .map(field -> writer.findFieldByNumber(field.getNumber()))
                 .filter(Objects::nonNull)
@@ -145,23 +149,23 @@ final class ProtobufCompatibility {
                 .map(FieldDescriptor::getName)
                 .toList();
         return (placeCount > 1 || (namesake != null && !moved.isEmpty()))
-                ? Findings.refusal(
+                ? SchemaCompatibilityIssues.refusal(
                                 "is a oneof with " + moved + " in " + comparison.reader()
                                         + ", which are outside of it in " + comparison.writer(),
                                 "leave these fields where they were, and add fields with new numbers")
                         .within(oneOf.getName())
-                : Findings.NONE;
+                : SchemaCompatibilityIssues.NONE;
     }
 
-    private Findings lostFrom(OneofDescriptor reader, OneofDescriptor writer) {
+    private SchemaCompatibilityIssues lostFrom(OneofDescriptor reader, OneofDescriptor writer) {
 
         return writer.getFields().stream()
                 .filter(field -> reader.getContainingType().findFieldByNumber(field.getNumber()) == null)
-                .map(field -> Findings.refusal(
+                .map(field -> SchemaCompatibilityIssues.refusal(
                                 "is in the oneof " + writer.getName() + " in " + comparison.writer() + ", but not in "
                                         + comparison.reader(),
-                                comparison.cure("keep it in the oneof", "add it outside of the oneof"))
+                                comparison.fixFor("keep it in the oneof", "add it outside of the oneof"))
                         .within(field.getName()))
-                .reduce(Findings.NONE, Findings::and);
+                .reduce(SchemaCompatibilityIssues.NONE, SchemaCompatibilityIssues::and);
     }
 }

@@ -37,10 +37,10 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
     /**
      * Returns the first interpretation that matches the bytes. If none does, throws the failure of the most likely one.
      */
-    static ProtobufMessage fitting(FileDescriptor file, SchemaEnvelope envelope, ProtobufWire.Purpose purpose)
-            throws IOException {
+    static ProtobufMessage resolve(
+            FileDescriptor file, SchemaEnvelope envelope, ProtobufPayloadValidator.Purpose purpose) throws IOException {
         boolean isPrefix = envelope.afterIdInHeader() == null;
-        if (purpose == ProtobufWire.Purpose.VALIDATION
+        if (purpose == ProtobufPayloadValidator.Purpose.VALIDATION
                 && isPrefix
                 && !envelope.payload().hasRemaining()) {
             throw new DecodeException(NO_PATH);
@@ -59,12 +59,12 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
         for (int index = 0; index < readings.size(); index++) {
             ProtobufMessage reading = readings.get(index);
             try {
-                ProtobufWire.check(reading.type, reading.bytes, purpose);
+                ProtobufPayloadValidator.check(reading.type, reading.bytes, purpose);
             } catch (IOException misfit) {
                 likeliest = likeliest == null ? misfit : likeliest;
                 continue;
             }
-            if (purpose == ProtobufWire.Purpose.VALIDATION && index == withPathCount) {
+            if (purpose == ProtobufPayloadValidator.Purpose.VALIDATION && index == withPathCount) {
                 throw new DecodeException(NO_PATH);
             }
             return reading;
@@ -80,7 +80,10 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
         } catch (IOException noPath) {
             readings = List.of();
         }
-        return (readings.size() == 1 ? readings.getFirst() : fitting(file, envelope, ProtobufWire.Purpose.NAMING)).type;
+        return (readings.size() == 1
+                        ? readings.getFirst()
+                        : resolve(file, envelope, ProtobufPayloadValidator.Purpose.NAMING))
+                .type;
     }
 
     /** The path is a count and indexes. A count of zero stands for the first message. */

@@ -5,18 +5,18 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.lograft.broker.schema.format.Comparison;
+import io.lograft.broker.schema.format.BoundedStringWriter;
+import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.DecodeException;
-import io.lograft.broker.schema.format.Findings;
 import io.lograft.broker.schema.format.InvalidSchemaException;
-import io.lograft.broker.schema.format.JsonText;
-import io.lograft.broker.schema.format.LimitedText;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
-import io.lograft.broker.schema.format.PayloadSchema;
+import io.lograft.broker.schema.format.PayloadJsonRenderer;
+import io.lograft.broker.schema.format.SchemaComparisonContext;
+import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaSource;
-import io.lograft.broker.schema.format.SharedImports;
+import io.lograft.broker.schema.format.SchemaImportCache;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -26,44 +26,44 @@ import java.util.List;
  * A parsed Protobuf schema. It renders records in Protobuf's standard JSON, keeping the schema's field names and
  * including default values.
  */
-public final class ProtobufSchema extends ParsedSchema implements PayloadSchema {
+public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRenderer {
     private static final String FILE_NAME = "default";
 
     private final FileDescriptor file;
 
     private final String text;
     private final String serialized;
-    private final String meaning;
+    private final String fingerprint;
 
     /** Made at its first use. It lists all imported types, and validation does not need it. */
     private volatile JsonFormat.TypeRegistry types;
 
-    private ProtobufSchema(String source, FileDescriptor file, ProtoFiles imports) throws IOException {
-        ProtoOptions options = imports.optionsOf(file);
+    private ProtobufSchema(String source, FileDescriptor file, ProtoFileLinker imports) throws IOException {
+        ProtoOptionResolver options = imports.optionsOf(file);
         ProtoNormalForm normal = ProtoNormalForm.of(file, options);
         this.file = file;
-        this.meaning = digest(normal.meaning());
-        if (ProtoFiles.isDescriptor(source)) {
+        this.fingerprint = digest(normal.canonicalText());
+        if (ProtoFileLinker.isDescriptor(source)) {
             String printed = ProtoPrinter.print(file, options);
-            this.text = means(printed, normal, imports) ? printed : source;
+            this.text = roundTrips(printed, normal, imports) ? printed : source;
             this.serialized = source;
         } else {
-            this.text = ProtoText.withLineFeeds(source);
+            this.text = ProtoFileParser.withLineFeeds(source);
             this.serialized =
                     Base64.getEncoder().encodeToString(normal.descriptor().toByteArray());
         }
     }
 
     public static ProtobufSchema parse(
-            String source, List<SchemaSource> references, Origin origin, SharedImports shared)
+            String source, List<NamedSchemaText> references, Origin origin, SchemaImportCache shared)
             throws InvalidSchemaException {
-        ProtoFiles imports = new ProtoFiles(ProtoBuiltIns.BY_NAME);
-        for (SchemaSource reference : references) {
+        ProtoFileLinker imports = new ProtoFileLinker(ProtoBuiltIns.BY_NAME);
+        for (NamedSchemaText reference : references) {
             imports.add(reference, shared);
         }
-        FileDescriptor file = imports.link(new SchemaSource(FILE_NAME, source), origin);
+        FileDescriptor file = imports.link(new NamedSchemaText(FILE_NAME, source), origin);
         if (origin == Origin.NEW) {
-            ProtoRules.check(file);
+            ProtoFileValidator.check(file);
         }
         try {
             return new ProtobufSchema(source, file, imports);
@@ -76,10 +76,13 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
      * Returns true if the printed text parses back to the same schema. Text cannot express everything, such as an
      * option that no import defines. The descriptor is then stored instead.
      */
-    private static boolean means(String printed, ProtoNormalForm normal, ProtoFiles imports) throws IOException {
+    private static boolean roundTrips(String printed, ProtoNormalForm normal, ProtoFileLinker imports)
+            throws IOException {
         try {
-            FileDescriptor again = imports.link(new SchemaSource(FILE_NAME, printed), Origin.STORED);
-            return ProtoNormalForm.of(again, imports.optionsOf(again)).meaning().equals(normal.meaning());
+            FileDescriptor again = imports.link(new NamedSchemaText(FILE_NAME, printed), Origin.STORED);
+            return ProtoNormalForm.of(again, imports.optionsOf(again))
+                    .canonicalText()
+                    .equals(normal.canonicalText());
         } catch (InvalidSchemaException unprintable) {
             return false;
         }
@@ -100,8 +103,8 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
     }
 
     @Override
-    public String meaning() {
-        return meaning;
+    public String fingerprint() {
+        return fingerprint;
     }
 
     @Override
@@ -129,7 +132,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
 
     @Override
     public void check(SchemaEnvelope envelope) throws IOException {
-        ProtobufMessage.fitting(file, envelope, ProtobufWire.Purpose.VALIDATION);
+        ProtobufMessage.resolve(file, envelope, ProtobufPayloadValidator.Purpose.VALIDATION);
     }
 
     @Override
@@ -139,15 +142,15 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
 
     /** Throws if the payload does not fit the schema to its last byte. */
     public Message messageOf(SchemaEnvelope envelope) throws IOException {
-        return ProtobufMessage.fitting(file, envelope, ProtobufWire.Purpose.DECODING)
+        return ProtobufMessage.resolve(file, envelope, ProtobufPayloadValidator.Purpose.DECODING)
                 .parsed();
     }
 
     /** The JSON of such a message, or of one within it. */
     public Rendering render(Message message, int jsonCharsMax) throws IOException {
-        LimitedText json = new LimitedText(jsonCharsMax);
+        BoundedStringWriter json = new BoundedStringWriter(jsonCharsMax);
         try {
-            PackedMessages packed = new PackedMessages(file, types());
+            ProtobufAnyResolver packed = new ProtobufAnyResolver(file, types());
             Message printable = packed.printable(message);
             JsonFormat.printer()
                     .usingTypeRegistry(packed.types())
@@ -165,21 +168,21 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadSchema 
     @Override
     public byte[] payloadOf(String json, String typeName) throws IOException {
         String wanted = typeName.isEmpty() ? recordName() : typeName;
-        Descriptor type = ProtoFiles.messages(file)
+        Descriptor type = ProtoFileLinker.messages(file)
                 .filter(message -> message.getFullName().equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> new DecodeException("the schema has no message type '" + wanted + "'"));
         Message.Builder message = DynamicMessage.newBuilder(type);
         JsonFormat.parser()
                 .usingTypeRegistry(types())
-                .merge(JsonText.parseRecord(json).toString(), message);
+                .merge(CanonicalJson.parseRecord(json).toString(), message);
         ByteBuffer bytes = ByteBuffer.wrap(message.buildPartial().toByteArray());
-        ProtobufWire.check(type, bytes, ProtobufWire.Purpose.VALIDATION);
+        ProtobufPayloadValidator.check(type, bytes, ProtobufPayloadValidator.Purpose.VALIDATION);
         return new ProtobufMessage(type, bytes).withPath();
     }
 
     @Override
-    protected Findings reading(ParsedSchema writer, Comparison comparison) {
+    protected SchemaCompatibilityIssues checkCanRead(ParsedSchema writer, SchemaComparisonContext comparison) {
         return ProtobufCompatibility.of(file, ((ProtobufSchema) writer).file, comparison);
     }
 }

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.schema.format.CompatibilityPolicy;
 import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.SchemaLimits;
-import io.lograft.broker.schema.format.SchemaSource;
 import io.lograft.broker.schema.format.Schemas;
-import io.lograft.broker.schema.format.Verdict;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.util.List;
 import java.util.Random;
@@ -46,17 +46,18 @@ public final class AvroSchemaTest {
             false | 'long' | {'type':'long','logicalType':'timestamp-millis'}
             """)
     void meaningIgnoresHowASchemaIsWritten(boolean isSame, String one, String other) throws Exception {
-        assertThat(parsed(one).meaning().equals(parsed(other).meaning())).isEqualTo(isSame);
+        assertThat(parsed(one).fingerprint().equals(parsed(other).fingerprint()))
+                .isEqualTo(isSame);
     }
 
     @Test
     void aRedundantNamespaceChangesNothingButADefaultDoes() throws Exception {
         String field = "{'name':'e','type':{'type':'enum','name':'E',%s'symbols':['A','B']},'default':'%s'}";
-        String meaning = record(field.formatted("", "A")).meaning();
+        String meaning = record(field.formatted("", "A")).fingerprint();
 
-        assertThat(record(field.formatted("'namespace':'shop',", "A")).meaning())
+        assertThat(record(field.formatted("'namespace':'shop',", "A")).fingerprint())
                 .isEqualTo(meaning);
-        assertThat(record(field.formatted("", "B")).meaning()).isNotEqualTo(meaning);
+        assertThat(record(field.formatted("", "B")).fingerprint()).isNotEqualTo(meaning);
     }
 
     @Test
@@ -68,7 +69,7 @@ public final class AvroSchemaTest {
         assertThat(backward(record("{'name':'n','type':'long'}"), stored).isCompatible())
                 .isTrue();
         ParsedSchema referring = SchemaParser.ofStored(
-                SchemaFormat.AVRO, json("['null','Order']"), List.of(new SchemaSource("Order", text)));
+                SchemaFormat.AVRO, json("['null','Order']"), List.of(new NamedSchemaText("Order", text)));
         assertThat(referring.textIn("resolved")).contains("\"fields\"");
     }
 
@@ -81,7 +82,7 @@ public final class AvroSchemaTest {
         assertThat(backward(with, without).refusals())
                 .containsExactly("field 'to.zip' has no default in the new schema, and is missing from version 3;"
                         + " give it a default");
-        assertThat(Verdict.forward(without, with, "version 3", CompatibilityPolicy.STRICT)
+        assertThat(SchemaCompatibilityResult.forward(without, with, "version 3", CompatibilityPolicy.STRICT)
                         .refusals())
                 .containsExactly("field 'to.zip' has no default in version 3, and is missing from the new schema;"
                         + " keep the field, or first give it a default");
@@ -90,10 +91,11 @@ public final class AvroSchemaTest {
     @Test
     void anotherUnitOfTimePassesWithAWarning() throws Exception {
         String field = "{'name':'at','type':{'type':'long','logicalType':'timestamp-%s'}}";
-        Verdict verdict = backward(record(field.formatted("micros")), record(field.formatted("millis")));
+        SchemaCompatibilityResult compatibility =
+                backward(record(field.formatted("micros")), record(field.formatted("millis")));
 
-        assertThat(verdict.isCompatible()).isTrue();
-        assertThat(verdict.warnings()).singleElement().asString().contains("'at'", "timestamp-micros");
+        assertThat(compatibility.isCompatible()).isTrue();
+        assertThat(compatibility.warnings()).singleElement().asString().contains("'at'", "timestamp-micros");
     }
 
     @Test
@@ -113,10 +115,12 @@ public final class AvroSchemaTest {
                                             .parse(writer))
                             .getType()
                     == SchemaCompatibility.SchemaCompatibilityType.COMPATIBLE;
-            Verdict verdict = backward(
+            SchemaCompatibilityResult compatibility = backward(
                     SchemaParser.ofStored(SchemaFormat.AVRO, reader, List.of()),
                     SchemaParser.ofStored(SchemaFormat.AVRO, writer, List.of()));
-            assertThat(verdict.isCompatible()).as("%s reads %s", reader, writer).isEqualTo(expected);
+            assertThat(compatibility.isCompatible())
+                    .as("%s reads %s", reader, writer)
+                    .isEqualTo(expected);
             compatible += expected ? 1 : 0;
         }
         assertThat(compatible).isBetween(400, 1600);
@@ -150,9 +154,9 @@ public final class AvroSchemaTest {
     void recursiveSchemasWorkAndDeepOnesAreRefused() throws Exception {
         ParsedSchema list = record("{'name':'next','type':['null','Order']}");
         assertThat(backward(list, record("{'name':'next','type':['null','Order']}")))
-                .isEqualTo(Verdict.COMPATIBLE);
+                .isEqualTo(SchemaCompatibilityResult.COMPATIBLE);
 
-        SchemaSource imported = new SchemaSource("shop.Order", list.text());
+        NamedSchemaText imported = new NamedSchemaText("shop.Order", list.text());
         Schemas.parsed(SchemaFormat.AVRO, "['shop.Order']", imported).check(envelope("000200"));
         Schemas.parsed(
                         SchemaFormat.AVRO,
@@ -204,7 +208,7 @@ public final class AvroSchemaTest {
                 .mapToObj("{'type':'record','name':'E%d','fields':[]}"::formatted)
                 .collect(Collectors.joining(","));
         assertThat(backward(parsed("['null'," + all + "]"), parsed("[" + all + "]")))
-                .isEqualTo(Verdict.COMPATIBLE);
+                .isEqualTo(SchemaCompatibilityResult.COMPATIBLE);
     }
 
     @Test

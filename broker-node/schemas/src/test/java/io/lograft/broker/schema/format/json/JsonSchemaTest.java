@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.schema.format.CompatibilityPolicy;
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaSource;
 import io.lograft.broker.schema.format.Schemas;
-import io.lograft.broker.schema.format.Verdict;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -72,20 +72,22 @@ final class JsonSchemaTest {
             {'properties':{'a':{}},'additionalProperties':false} | {'additionalProperties':false} | the object is closed
             """)
     void theLenientPolicyPassesThreeChanges(String earlier, String candidate, String refusal) throws Exception {
-        Verdict strict = backward(parsed(candidate), parsed(earlier));
+        SchemaCompatibilityResult strict = backward(parsed(candidate), parsed(earlier));
 
         assertVerdict(strict, refusal);
         assertVerdict(strict, "compatibilityPolicy to LENIENT");
         assertVerdict(
-                Verdict.backward(parsed(candidate), parsed(earlier), "version 3", CompatibilityPolicy.LENIENT), null);
+                SchemaCompatibilityResult.backward(
+                        parsed(candidate), parsed(earlier), "version 3", CompatibilityPolicy.LENIENT),
+                null);
     }
 
     @Test
     void followsReferencesThatAreRecursive() throws Exception {
         String tree = "{'properties':{'next':{'$ref':'#'},'price':{'$ref':'money.json#/$defs/cents'}}}";
         String money = json("{'$id':'money.json','$defs':{'cents':{'type':'%s'}}}");
-        ParsedSchema whole = parsed(tree, new SchemaSource("money.json", money.formatted("integer")));
-        ParsedSchema real = parsed(tree, new SchemaSource("money.json", money.formatted("number")));
+        ParsedSchema whole = parsed(tree, new NamedSchemaText("money.json", money.formatted("integer")));
+        ParsedSchema real = parsed(tree, new NamedSchemaText("money.json", money.formatted("number")));
 
         assertVerdict(backward(real, whole), null);
         assertVerdict(backward(whole, real), "'price' is integer");
@@ -96,9 +98,9 @@ final class JsonSchemaTest {
 
     @Test
     void meaningIgnoresTheOrderOfKeys() throws Exception {
-        assertThat(parsed("{'type':'string', 'title':'A'}").meaning())
-                .isEqualTo(parsed("{'title':'A','type':'string'}").meaning())
-                .isNotEqualTo(parsed("{'title':'B','type':'string'}").meaning());
+        assertThat(parsed("{'type':'string', 'title':'A'}").fingerprint())
+                .isEqualTo(parsed("{'title':'A','type':'string'}").fingerprint())
+                .isNotEqualTo(parsed("{'title':'B','type':'string'}").fingerprint());
     }
 
     @Test
@@ -170,7 +172,7 @@ final class JsonSchemaTest {
         schema.check(envelope(json(document).getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static ParsedSchema parsed(String text, SchemaSource... references) throws InvalidSchemaException {
+    private static ParsedSchema parsed(String text, NamedSchemaText... references) throws InvalidSchemaException {
         return Schemas.parsed(SchemaFormat.JSON, text, references);
     }
 
@@ -180,7 +182,7 @@ final class JsonSchemaTest {
             String text =
                     "{'" + keyword + "':[{'properties':{'id':{'type':'string'}}},{'properties':{'n':{'type':'%s'}}}]}";
             assertVerdict(
-                    Verdict.backward(
+                    SchemaCompatibilityResult.backward(
                             parsed(text.formatted("string")),
                             parsed(text.formatted("integer")),
                             "version 3",
@@ -201,7 +203,7 @@ final class JsonSchemaTest {
     void aReferenceIsReadInItsOwnDraft() throws Exception {
         ParsedSchema schema = parsed(
                 "{'$ref':'p'}",
-                new SchemaSource("p", json("{'$schema':'draft-04','minimum':0,'exclusiveMinimum':true}")));
+                new NamedSchemaText("p", json("{'$schema':'draft-04','minimum':0,'exclusiveMinimum':true}")));
         check(schema, "5");
         assertThatThrownBy(() -> check(schema, "0")).hasMessageContaining("minimum");
     }
@@ -217,7 +219,7 @@ final class JsonSchemaTest {
     void aDynamicReferenceMeansTheOutermostAnchor(String draft, String anchor, String ref) throws Exception {
         ParsedSchema schema = parsed(
                 "{'$schema':'%s',%s,'$ref':'tree','maxItems':1}".formatted(draft, anchor),
-                new SchemaSource("tree", json("{%s,'items':{%s}}".formatted(anchor, ref))));
+                new NamedSchemaText("tree", json("{%s,'items':{%s}}".formatted(anchor, ref))));
         check(schema, "[[1]]");
         assertThatThrownBy(() -> check(schema, "[[1,2]]")).hasMessageContaining("at most 1");
     }

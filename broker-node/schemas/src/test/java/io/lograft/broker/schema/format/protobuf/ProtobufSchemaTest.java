@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.UnknownFieldSet;
 import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaSource;
 import io.lograft.broker.schema.format.Schemas;
-import io.lograft.broker.schema.format.Verdict;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -35,10 +35,10 @@ final class ProtobufSchemaTest {
         assertThat(exactly(text.textIn("serialized")).text())
                 .isEqualTo(
                         exactly(exactly(compiled.text()).textIn("serialized")).text());
-        assertThat(text.meaning()).isEqualTo(compiled.meaning());
-        assertThat(exactly(compiled.text()).meaning()).isEqualTo(compiled.meaning());
-        assertThat(exactly(text.textIn("serialized")).meaning()).isEqualTo(compiled.meaning());
-        assertThat(backward(text, compiled)).isEqualTo(Verdict.COMPATIBLE);
+        assertThat(text.fingerprint()).isEqualTo(compiled.fingerprint());
+        assertThat(exactly(compiled.text()).fingerprint()).isEqualTo(compiled.fingerprint());
+        assertThat(exactly(text.textIn("serialized")).fingerprint()).isEqualTo(compiled.fingerprint());
+        assertThat(backward(text, compiled)).isEqualTo(SchemaCompatibilityResult.COMPATIBLE);
     }
 
     @ParameterizedTest
@@ -50,7 +50,8 @@ final class ProtobufSchemaTest {
             false | message A { int32 a = 1 [(x) = 1]; } | message A { int32 a = 1 [(x) = 2]; }
             """)
     void meaningIgnoresOnlyHowASchemaIsWritten(boolean isSame, String one, String other) throws Exception {
-        assertThat(proto3(one).meaning().equals(proto3(other).meaning())).isEqualTo(isSame);
+        assertThat(proto3(one).fingerprint().equals(proto3(other).fingerprint()))
+                .isEqualTo(isSame);
     }
 
     @Test
@@ -121,7 +122,7 @@ final class ProtobufSchemaTest {
         return Schemas.parsed(
                 SchemaFormat.PROTOBUF,
                 "import 'm.proto'; message A { optional M money = 1; }",
-                new SchemaSource("m.proto", "message M { optional " + type + " cents = 1; }"));
+                new NamedSchemaText("m.proto", "message M { optional " + type + " cents = 1; }"));
     }
 
     @ParameterizedTest

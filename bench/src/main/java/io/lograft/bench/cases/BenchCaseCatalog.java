@@ -1,0 +1,243 @@
+package io.lograft.bench.cases;
+
+import io.lograft.bench.cluster.BenchClusterSpec;
+import io.lograft.bench.load.BenchPayload;
+import io.lograft.bench.run.BenchCase;
+import io.lograft.bench.run.BenchOptions;
+import io.lograft.bench.run.BenchmarkedSystem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Lists all benchmark cases by subject. {@code make bench-SUBJECT} runs those of one subject, and {@code make bench}
+ * the default ones.
+ */
+public record BenchCaseCatalog(BenchOptions options) {
+    public static final String DEFAULT = "default";
+
+    private static final BenchClusterSpec ONE = BenchClusterSpec.ONE;
+    private static final BenchClusterSpec THREE = BenchClusterSpec.THREE;
+    private static final BenchClusterSpec CLOUD = BenchClusterSpec.CLOUD;
+
+    public List<BenchCase> of(String subject) {
+        Map<String, Supplier<List<BenchCase>>> subjects = new TreeMap<>();
+        subjects.put(DEFAULT, this::defaults);
+        subjects.put(
+                "kafka",
+                () -> bulk().stream()
+                        .map(each -> each.only(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_CLIENT))
+                        .toList());
+        subjects.put("keyed", this::keyed);
+        subjects.put(
+                "failover",
+                () -> options.words("EVENTS", BrokerFailureBenchmarks.EVENTS).stream()
+                        .map(BenchCaseCatalog::event)
+                        .toList());
+        subjects.put(
+                "healing",
+                () -> List.of(sdk("healing", BrokerFailureBenchmarks.HEALING, BrokerFailureBenchmarks::heal)
+                        .withoutWarmUp()));
+        subjects.put(
+                "counts",
+                () -> each(
+                        "PARTITIONS",
+                        "6 100",
+                        count -> sdk(
+                                "counts, " + count + " partitions",
+                                THREE,
+                                trial -> LatencyBenchmarks.counts(trial, count))));
+        subjects.put(
+                "overload",
+                () -> each(
+                        "CONNECTIONS",
+                        "6 60 300",
+                        count -> sdk(
+                                        "overload, " + count + " connections",
+                                        THREE,
+                                        trial -> ThroughputBenchmarks.overload(trial, count))
+                                .withoutWarmUp()));
+        subjects.put(
+                "endurance",
+                () -> List.of(
+                        sdk("endurance, each minute", ThroughputBenchmarks.RETAINING, ThroughputBenchmarks::endure)
+                                .withRounds(options.number("MINUTES", 30))));
+        subjects.put(
+                "start",
+                () -> List.of(sdk("start", THREE, BrokerStartupBenchmarks::start)
+                        .withoutWarmUp()
+                        .withRounds(5)));
+        subjects.put(
+                "restart",
+                () -> List.of(sdk("restart", ONE, BrokerStartupBenchmarks::restart)
+                        .withoutWarmUp()
+                        .withRounds(5)));
+        subjects.put("many", () -> each("BROKERS", "1 3", BenchCaseCatalog::many));
+        subjects.put(
+                "join",
+                () -> List.of(BenchCase.of("a new group", THREE, FeatureBenchmarks::join)
+                        .withRounds(10)));
+        subjects.put("queues", () -> List.of(BenchCase.of("queue", THREE, FeatureBenchmarks::queue)));
+        subjects.put(
+                "transactions",
+                () -> each(
+                        "PARTITIONS",
+                        "1 10",
+                        count -> kafkaClient(
+                                "transactions, " + count + " partitions",
+                                THREE,
+                                trial -> FeatureBenchmarks.transactions(trial, count))));
+        subjects.put(
+                "mirror",
+                () -> List.of(sdk("mirror", ONE, FeatureBenchmarks::mirror).withoutWarmUp()));
+        subjects.put(
+                "tiering",
+                () -> List.of(
+                        sdk("tiering", ONE, TieredStorageBenchmark::compare).withoutWarmUp()));
+        subjects.put(
+                "tables",
+                () -> List.of(sdk("backfill of a table", ONE, IcebergTableBenchmark::backfill)
+                        .withoutWarmUp()
+                        .withRounds(1)));
+        subjects.put("validation", BenchCaseCatalog::validation);
+        subjects.put(
+                "console",
+                () -> List.of(sdk("console", THREE, ExternalToolBenchmarks::console)
+                        .withoutWarmUp()
+                        .withRounds(1)));
+        subjects.put(
+                "clients",
+                () -> List.of(sdk("Python and Node.js", ONE, ExternalToolBenchmarks::clients)
+                        .withoutWarmUp()));
+        subjects.put(
+                "compact",
+                () -> List.of(BenchCase.of("compaction", ONE, ExternalToolBenchmarks::compact)
+                        .only(BenchmarkedSystem.SDK)
+                        .withoutWarmUp()));
+        subjects.put(
+                "profile",
+                () -> List.of(sdk("profile", THREE, ExternalToolBenchmarks::profile)
+                        .withoutWarmUp()
+                        .withRounds(1)));
+        if (!subjects.containsKey(subject)) {
+            throw new IllegalArgumentException(
+                    "there is no subject " + subject + "; there are " + String.join(", ", subjects.keySet()));
+        }
+        return subjects.get(subject).get();
+    }
+
+    /**
+     * Returns the default cases. Their time budgets add up to 24 minutes, plus one to start the clusters. A killed
+     * broker comes back cold, so that case is the last on its cluster.
+     */
+    private List<BenchCase> defaults() {
+        List<BenchCase> cases = new ArrayList<>(bulk());
+        cases.add(keyed("keyed", THREE, 1_000, 100).within(150));
+        cases.addAll(rates());
+        cases.add(event("kill-leader").within(120));
+        // The cloud setup starts new brokers, so most of this budget is JIT warm-up.
+        cases.add(keyed("cloud", CLOUD, 1_000, 100).within(290));
+        cases.add(BenchCase.of("slow disk", CLOUD, BrokerFailureBenchmarks::slowDisk)
+                .warmedIfCold(BrokerFailureBenchmarks::warmUp)
+                .within(160));
+        return cases;
+    }
+
+    private static List<BenchCase> bulk() {
+        return List.of(
+                write("1 KiB", BenchPayload.KIB, "none").withRounds(5).within(130),
+                write("200 B", BenchPayload.SMALL, "none").within(45),
+                write("1 KiB, lz4", BenchPayload.KIB, "lz4").within(55),
+                write("1 KiB, zstd", BenchPayload.KIB, "zstd").within(50),
+                BenchCase.of("read 1 KiB, one group", THREE, trial -> ThroughputBenchmarks.read(trial, 1))
+                        .withRounds(5)
+                        .within(85),
+                BenchCase.of("read 1 KiB, five groups", THREE, trial -> ThroughputBenchmarks.read(trial, 5))
+                        .within(60));
+    }
+
+    private static BenchCase write(String name, BenchPayload payload, String codec) {
+        return BenchCase.of("write " + name, THREE, trial -> ThroughputBenchmarks.write(trial, payload, codec));
+    }
+
+    /**
+     * Returns cases at rising rates, which each system runs until it cannot keep up. Later ones have small time
+     * budgets, because few systems get that far.
+     */
+    private List<BenchCase> rates() {
+        List<BenchCase> steps = new ArrayList<>();
+        for (int rate : options.numbers("RATES", "5000 25000 50000 75000 100000 150000 200000 300000")) {
+            BenchCase step = BenchCase.of(
+                    String.format(Locale.ROOT, "rate %,d/s", rate),
+                    THREE,
+                    trial -> LatencyBenchmarks.atRate(trial, rate));
+            steps.add(
+                    steps.isEmpty()
+                            ? step.within(65)
+                            : step.following(steps.stream().map(BenchCase::name).toList())
+                                    .warmedIfCold()
+                                    .within(steps.size() < 5 ? 50 : 18));
+        }
+        return steps;
+    }
+
+    private List<BenchCase> keyed() {
+        int rate = options.number("RATE", 5_000);
+        return options.words("DISKS", "local cloud").stream()
+                .flatMap(disk -> each("PARTITIONS", "1 100 1000", count -> switch (disk) {
+                            case "local" -> keyed("keyed", THREE, rate, count);
+                            case "cloud" -> keyed("cloud", CLOUD, rate, count);
+                            default ->
+                                throw new IllegalArgumentException("DISKS may have local and cloud, not " + disk);
+                        })
+                        .stream())
+                .toList();
+    }
+
+    private static BenchCase keyed(String prefix, BenchClusterSpec shape, int rate, int partitions) {
+        String name = String.format(Locale.ROOT, "%s %,d/s, %,d partitions", prefix, rate, partitions);
+        return BenchCase.of(name, shape, trial -> LatencyBenchmarks.keyed(trial, rate, partitions));
+    }
+
+    private static BenchCase event(String name) {
+        return BenchCase.of(name, THREE, BrokerFailureBenchmarks.event(name))
+                .warmedIfCold(BrokerFailureBenchmarks::warmUp);
+    }
+
+    private static BenchCase many(int brokers) {
+        BenchClusterSpec shape = new BenchClusterSpec(brokers, BenchClusterSpec.Hardware.LOCAL, Map.of());
+        return kafkaClient("many partitions, " + brokers + " brokers", shape, BrokerStartupBenchmarks::many)
+                .withoutWarmUp()
+                .withRounds(1);
+    }
+
+    private static List<BenchCase> validation() {
+        Stream<BenchCase> avro = Stream.of("none", "id", "payload")
+                .map(mode -> sdk("Avro, " + mode, ONE, trial -> SchemaValidationBenchmarks.avro(trial, mode)));
+        Stream<BenchCase> protobuf = Stream.of(8, 1_000)
+                .map(topics -> sdk(
+                                "Protobuf, " + topics + " topics",
+                                ONE,
+                                trial -> SchemaValidationBenchmarks.protobuf(trial, topics))
+                        .withoutWarmUp()
+                        .withRounds(1));
+        return Stream.concat(avro, protobuf).toList();
+    }
+
+    private List<BenchCase> each(String variable, String otherwise, Function<Integer, BenchCase> caseOf) {
+        return options.numbers(variable, otherwise).stream().map(caseOf).toList();
+    }
+
+    private static BenchCase sdk(String name, BenchClusterSpec shape, BenchCase.Steps steps) {
+        return BenchCase.of(name, shape, steps).only(BenchmarkedSystem.SDK);
+    }
+
+    private static BenchCase kafkaClient(String name, BenchClusterSpec shape, BenchCase.Steps steps) {
+        return BenchCase.of(name, shape, steps).only(BenchmarkedSystem.KAFKA, BenchmarkedSystem.KAFKA_CLIENT);
+    }
+}

@@ -1,0 +1,86 @@
+package io.lograft.bench.cases;
+
+import io.lograft.bench.cluster.LograftBenchCluster;
+import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchPayload;
+import io.lograft.bench.load.FixedRateLoad;
+import io.lograft.bench.load.LoadDriver;
+import io.lograft.bench.report.BenchSample;
+import io.lograft.bench.run.BenchTrial;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The benchmark cases that measure latency at a fixed produce rate on a healthy cluster. */
+final class LatencyBenchmarks {
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+
+    private LatencyBenchmarks() {}
+
+    static void atRate(BenchTrial trial, int rate) throws Exception {
+        String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, Map.of());
+        steady(
+                trial,
+                start(trial, topic, new FixedRateLoad.Workload(rate, BenchPayload.KIB, LoadDriver.Batching.LARGE)),
+                3);
+    }
+
+    static void keyed(BenchTrial trial, int rate, int partitions) throws Exception {
+        String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
+        FixedRateLoad load =
+                start(trial, topic, new FixedRateLoad.Workload(rate, BenchPayload.SMALL, LoadDriver.Batching.DEFAULT));
+        steady(trial, load, trial.options().number("WINDOW", 6));
+    }
+
+    /**
+     * Counts context switches, I/O calls and fsyncs for each batch. Counts vary much less than times, so they show what
+     * a design change gains.
+     */
+    static void counts(BenchTrial trial, int partitions) throws Exception {
+        String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
+        int rate = trial.options().number("RATE", 2_000);
+        FixedRateLoad load =
+                start(trial, topic, new FixedRateLoad.Workload(rate, BenchPayload.KIB, LoadDriver.Batching.NO_LINGER));
+        double batchesBefore = trial.lograft().metric("lograft_commit_seconds_count");
+        Map<String, Double> before = counters(trial.lograft());
+        steady(trial, load, trial.options().number("WINDOW", 8));
+        Map<String, Double> after = counters(trial.lograft());
+        double batches = trial.lograft().metric("lograft_commit_seconds_count") - batchesBefore;
+        after.forEach((name, count) -> trial.figure(name + " a batch", (count - before.get(name)) / batches));
+    }
+
+    private static Map<String, Double> counters(LograftBenchCluster brokers) throws IOException {
+        return new TreeMap<>(Map.of(
+                "context switches", (double) ProcessUsage.contextSwitches(brokers.pids()),
+                "read and write calls", (double) ProcessUsage.transfers(brokers.pids()),
+                "fsyncs", brokers.metric("lograft_flush_seconds_count")));
+    }
+
+    /** Returns when the clients have had time to connect to all brokers. */
+    static FixedRateLoad start(BenchTrial trial, String topic, FixedRateLoad.Workload workload) throws Exception {
+        FixedRateLoad load = trial.closeAtEnd(new FixedRateLoad(trial.driver(), topic, workload));
+        Thread.sleep(trial.options().time(1));
+        return load;
+    }
+
+    private static void steady(BenchTrial trial, FixedRateLoad load, int seconds) throws Exception {
+        FixedRateLoad.Latencies latencies = load.measure(
+                () -> trial.meter(() -> {
+                    long before = load.dueCount();
+                    Thread.sleep(trial.options().time(seconds));
+                    return load.dueCount() - before;
+                }),
+                READ_TIMEOUT);
+        boolean isBehind = !latencies.hasKeptUp() || latencies.missing() > 0;
+        // The rate is given, and the client's process also runs the simulated links.
+        trial.omit(BenchSample.RATE, BenchSample.CLIENT_CPU);
+        if (isBehind) {
+            // The CPU time would be divided by records that the brokers never got.
+            trial.omit(BenchSample.BROKER_CPU);
+        }
+        trial.figure(BenchSample.P50, latencies.p50Ms());
+        trial.figure(BenchSample.P99, latencies.p99Ms());
+        trial.figure(BenchSample.BEHIND, isBehind ? 1 : 0);
+    }
+}

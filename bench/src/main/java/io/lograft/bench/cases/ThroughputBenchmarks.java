@@ -1,0 +1,135 @@
+package io.lograft.bench.cases;
+
+import io.lograft.bench.cluster.BenchClusterSpec;
+import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchPayload;
+import io.lograft.bench.load.FixedRateLoad;
+import io.lograft.bench.load.LoadDriver;
+import io.lograft.bench.load.MaxThroughputLoad;
+import io.lograft.bench.load.SdkLoadDriver;
+import io.lograft.bench.run.BenchTrial;
+import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerOptions;
+import io.lograft.client.ProducerRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/** The benchmark cases that produce or consume at full speed. */
+final class ThroughputBenchmarks {
+    static final int PARTITIONS = 6;
+    static final BenchClusterSpec RETAINING =
+            new BenchClusterSpec(3, BenchClusterSpec.Hardware.LOCAL, Map.of("log.retention.check.interval.ms", "5000"));
+
+    /** It bounds what a round puts on the disk, however fast the machine is. */
+    private static final long WRITTEN_BYTES_MAX = 1L << 30;
+
+    private ThroughputBenchmarks() {}
+
+    static void write(BenchTrial trial, BenchPayload payload, String codec) throws Exception {
+        String topic = trial.newTopic(PARTITIONS, Map.of());
+        LoadDriver.Writer writer =
+                trial.closeAtEnd(trial.driver().writer(topic, LoadDriver.Batching.LARGE.with(codec)));
+        writer.sendAndWait(payload.value(0));
+        trial.meter(() -> MaxThroughputLoad.write(
+                writer,
+                payload::value,
+                WRITTEN_BYTES_MAX / payload.value(0).length,
+                trial.options().time(2.5)));
+    }
+
+    /**
+     * Measures consume throughput. Kafka's client fills the topic for all systems. A single group reads it three times,
+     * so that a round lasts long enough.
+     */
+    static void read(BenchTrial trial, int groups) throws Exception {
+        int count = trial.options().scaled(trial.options().number("RECORDS", 500_000));
+        String topic = trial.sharedTopic(PARTITIONS, Map.of(), name -> {
+            MaxThroughputLoad.fill(trial.kafkaClient(), name, BenchPayload.KIB, count);
+            // Kafka has left the records for the kernel to write, which must not happen during the reads.
+            trial.workbench().run("sync", "-f", trial.brokers().directory().toString());
+        });
+        int passes = groups == 1 ? 3 : 1;
+        List<List<Callable<Void>>> reads = new ArrayList<>();
+        for (int pass = 0; pass < passes; pass++) {
+            List<Callable<Void>> together = new ArrayList<>();
+            for (int group = 0; group < groups; group++) {
+                LoadDriver.Reader reader = trial.closeAtEnd(trial.driver().replay(topic, trial.newName()));
+                together.add(() -> {
+                    MaxThroughputLoad.read(reader, count);
+                    return null;
+                });
+            }
+            reads.add(together);
+        }
+        trial.meter(() -> {
+            for (List<Callable<Void>> together : reads) {
+                MaxThroughputLoad.runInParallel(together);
+            }
+            return (long) count * groups * passes;
+        });
+    }
+
+    /** Writes for a minute to a topic whose retention keeps deleting. */
+    static void endure(BenchTrial trial) throws Exception {
+        String topic = trial.sharedTopic(
+                PARTITIONS, Map.of("segment.bytes", "134217728", "retention.bytes", "268435456"), name -> {});
+        LoadDriver.Writer writer = trial.closeAtEnd(trial.driver().writer(topic, LoadDriver.Batching.LARGE));
+        trial.meter(() -> MaxThroughputLoad.write(
+                writer,
+                BenchPayload.KIB::value,
+                Integer.MAX_VALUE,
+                trial.options().time(60)));
+        trial.figure(
+                "memory of a broker, MiB",
+                ProcessUsage.memoryMib(trial.brokers().pids(), "VmRSS"));
+        trial.figure(
+                "disk of all brokers, MiB",
+                BenchEnvironment.sizeMib(trial.brokers().directory()));
+    }
+
+    /** Measures a light probe's latency while many connections each keep 2 MiB in flight. */
+    static void overload(BenchTrial trial, int connections) throws Exception {
+        String topic = trial.newTopic(PARTITIONS, Map.of());
+        List<Producer> producers = new ArrayList<>();
+        while (producers.size() < connections) {
+            Lograft cluster = trial.closeAtEnd(new SdkLoadDriver(trial.lograft().grpcAddresses()))
+                    .cluster();
+            producers.add(cluster.producer(
+                    ProducerOptions.builder().bufferBytes(2 << 20).build()));
+        }
+        FixedRateLoad probe = LatencyBenchmarks.start(
+                trial,
+                trial.newTopic(PARTITIONS, Map.of()),
+                new FixedRateLoad.Workload(20, BenchPayload.SMALL, LoadDriver.Batching.NO_LINGER));
+        Duration time = trial.options().time(trial.options().number("LOAD_S", 15));
+        FixedRateLoad.Latencies latencies = probe.measure(
+                () -> trial.meter(() -> flood(producers, topic, time)), BrokerFailureBenchmarks.READ_TIMEOUT);
+        trial.figure("the probe's p50, ms", latencies.p50Ms());
+        trial.figure("the probe's maximum, ms", latencies.maxMs());
+        trial.figure("failed records", (double)
+                producers.stream().mapToLong(each -> each.stats().failed()).sum());
+        trial.figure(
+                "peak memory of a broker, MiB",
+                ProcessUsage.memoryMib(trial.brokers().pids(), "VmHWM"));
+        trial.time("all replicas are in sync afterwards", trial.brokers().topics()::awaitInSync);
+    }
+
+    private static long flood(List<Producer> producers, String topic, Duration time) throws Exception {
+        long endNs = System.nanoTime() + time.toNanos();
+        MaxThroughputLoad.runInParallel(producers.stream()
+                .<Callable<Void>>map(producer -> () -> {
+                    for (long number = 0; System.nanoTime() - endNs < 0; number++) {
+                        producer.send(ProducerRecord.of(topic, BenchPayload.KIB.value(number)));
+                    }
+                    producer.flush();
+                    return null;
+                })
+                .toList());
+        return producers.stream().mapToLong(each -> each.stats().acknowledged()).sum();
+    }
+}

@@ -1,0 +1,30 @@
+package io.lograft.bench.cluster;
+
+import java.util.Map;
+
+/**
+ * Describes the cluster that a benchmark case needs. Consecutive cases with equal descriptions share their brokers,
+ * which stay warm.
+ *
+ * @param settings for Lograft's brokers
+ */
+public record BenchClusterSpec(int brokers, Hardware hardware, Map<String, String> settings) {
+    public static final BenchClusterSpec ONE = new BenchClusterSpec(1, Hardware.LOCAL, Map.of());
+    public static final BenchClusterSpec THREE = new BenchClusterSpec(3, Hardware.LOCAL, Map.of());
+
+    /** The short probation lets the next round begin soon after a disk has recovered. */
+    public static final BenchClusterSpec CLOUD =
+            new BenchClusterSpec(3, Hardware.CLOUD, Map.of("health.probation.ms", "2000"));
+
+    /** The disks and links of the brokers. */
+    public enum Hardware {
+        LOCAL,
+
+        /** A broker gets 3,000 fsyncs a second of at least 1 ms each. Bytes take 1 ms to reach it, and 1 ms back. */
+        CLOUD
+    }
+
+    public short replicas() {
+        return (short) Math.min(3, brokers);
+    }
+}

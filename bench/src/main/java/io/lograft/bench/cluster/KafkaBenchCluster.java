@@ -1,0 +1,82 @@
+package io.lograft.bench.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A benchmark cluster of Apache Kafka, with its distribution's default settings and JVM options. Each node is both
+ * broker and controller.
+ */
+public final class KafkaBenchCluster extends BenchCluster {
+    private static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
+
+    private final Path kafkaHome;
+
+    public KafkaBenchCluster(BenchEnvironment workbench, BenchClusterSpec shape)
+            throws IOException, InterruptedException {
+        super(workbench, shape, "kafka");
+        kafkaHome = workbench.kafkaHome();
+    }
+
+    @Override
+    void configure(int id) throws IOException, InterruptedException {
+        int inSyncMin = Math.min(2, shape.replicas());
+        Files.write(
+                settingsFile(id),
+                List.of(
+                        "process.roles=broker,controller",
+                        "node.id=" + id,
+                        "controller.quorum.voters=" + voters(),
+                        "controller.listener.names=CONTROLLER",
+                        "listeners=PLAINTEXT://" + bound("kafka", id) + ",CONTROLLER://" + bound("raft", id),
+                        "advertised.listeners=PLAINTEXT://" + advertised("kafka", id),
+                        "log.dirs=" + directory.resolve("log-" + id),
+                        "offsets.topic.replication.factor=" + shape.replicas(),
+                        "transaction.state.log.replication.factor=" + shape.replicas(),
+                        "transaction.state.log.min.isr=" + inSyncMin,
+                        "share.coordinator.state.topic.replication.factor=" + shape.replicas(),
+                        "share.coordinator.state.topic.min.isr=" + inSyncMin,
+                        // The kernel would write a deleted topic to the disk while the next system is measured.
+                        "log.segment.delete.delay.ms=100",
+                        "log.initial.task.delay.ms=1000"));
+        workbench.run(java(
+                        "-XX:TieredStopAtLevel=1",
+                        "kafka.tools.StorageTool",
+                        "format",
+                        "-t",
+                        CLUSTER_ID,
+                        "-c",
+                        settingsFile(id).toString())
+                .toArray(String[]::new));
+    }
+
+    @Override
+    List<String> command(int id) {
+        return java(
+                "-Xms1g",
+                "-Xmx1g",
+                "-XX:+UseG1GC",
+                "-XX:MaxGCPauseMillis=20",
+                "-XX:InitiatingHeapOccupancyPercent=35",
+                "-XX:+ExplicitGCInvokesConcurrent",
+                "kafka.Kafka",
+                settingsFile(id).toString());
+    }
+
+    @Override
+    String voterAddress(int id) throws IOException {
+        return bound("raft", id);
+    }
+
+    private List<String> java(String... arguments) {
+        Stream<String> java = Stream.of(
+                BenchEnvironment.jdk("java"),
+                "-Dlog4j2.configurationFile=" + kafkaHome.resolve("log4j2.xml"),
+                "-cp",
+                kafkaHome.resolve("libs") + "/*");
+        return Stream.concat(java, Stream.of(arguments)).toList();
+    }
+}

@@ -1,0 +1,108 @@
+package io.lograft.bench.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats benchmark results as Markdown tables. The best median of each row is bold, whichever system has it. */
+public final class BenchTableFormatter {
+    static final List<String> SYSTEMS = List.of(BenchSample.KAFKA, BenchSample.KAFKA_CLIENT, BenchSample.SDK);
+
+    private static final String BEHIND = "†";
+    private static final String COMPILING = "‡";
+    private static final String FAILED = "✗";
+
+    private BenchTableFormatter() {}
+
+    /** Has a row for each figure of each case, with the ratios to Kafka. */
+    public static String table(BenchResults results, List<String> cases) {
+        StringBuilder table = new StringBuilder(row(List.of(
+                "case",
+                "figure",
+                BenchSample.KAFKA,
+                BenchSample.KAFKA_CLIENT,
+                "÷ Kafka",
+                BenchSample.SDK,
+                "÷ Kafka",
+                "rounds")));
+        table.append("|---|---|---:|---:|---:|---:|---:|---:|\n");
+        for (String caseName : cases) {
+            List<String> figures = results.figures(caseName);
+            String title = caseName;
+            for (String figure : figures.isEmpty() ? List.of("") : figures) {
+                List<String> cells = new ArrayList<>(List.of(title, figure));
+                for (String system : SYSTEMS) {
+                    cells.add(cell(results, caseName, system, figure));
+                    if (!system.equals(BenchSample.KAFKA)) {
+                        cells.add(ratio(results, caseName, system, figure));
+                    }
+                }
+                cells.add(String.valueOf(ranges(results, caseName, figure)
+                        .mapToInt(MedianRange::rounds)
+                        .min()
+                        .orElse(0)));
+                table.append(row(cells));
+                title = "";
+            }
+        }
+        return table + legend(table.toString());
+    }
+
+    private static String cell(BenchResults results, String caseName, String system, String figure) {
+        String text = results.of(caseName, system, figure)
+                .map(range -> isBest(results, caseName, system, figure) ? "**" + range.text() + "**" : range.text())
+                .orElse("");
+        return (text + marks(results, caseName, system)).strip();
+    }
+
+    /** The signs that follow a figure which needs a warning. {@link #legend} explains them. */
+    static String marks(BenchResults results, String caseName, String system) {
+        return (results.isBehind(caseName, system) ? " " + BEHIND : "")
+                + (results.wasCompiling(caseName, system) ? " " + COMPILING : "")
+                + (results.hasFailed(caseName, system) ? " " + FAILED : "");
+    }
+
+    /** Returns whether this system has the best median. Systems that fell behind are excluded. */
+    private static boolean isBest(BenchResults results, String caseName, String system, String figure) {
+        double sign = BenchSample.isRate(figure) ? 1 : -1;
+        double own = results.of(caseName, system, figure).orElseThrow().median();
+        return !results.isBehind(caseName, system)
+                && ranges(results, caseName, figure).count() > 1
+                && SYSTEMS.stream()
+                        .filter(other -> !results.isBehind(caseName, other))
+                        .flatMap(other -> results.of(caseName, other, figure).stream())
+                        .allMatch(other -> sign * own >= sign * other.median());
+    }
+
+    /** The latency of a growing backlog depends on the length of the round, so it has no ratio. */
+    private static String ratio(BenchResults results, String caseName, String system, String figure) {
+        if (results.isBehind(caseName, system) || results.isBehind(caseName, BenchSample.KAFKA)) {
+            return "";
+        }
+        return results.of(caseName, BenchSample.KAFKA, figure)
+                .filter(kafka -> kafka.median() > 0)
+                .flatMap(kafka -> results.of(caseName, system, figure).map(own -> own.median() / kafka.median()))
+                .map(MedianRange::format)
+                .orElse("");
+    }
+
+    private static Stream<MedianRange> ranges(BenchResults results, String caseName, String figure) {
+        return SYSTEMS.stream().flatMap(system -> results.of(caseName, system, figure).stream());
+    }
+
+    private static String row(List<String> cells) {
+        return "| " + String.join(" | ", cells) + " |\n";
+    }
+
+    /** A paragraph that explains the marks in the text. It is empty if there are none. */
+    static String legend(String text) {
+        String legend = Stream.of(
+                        BEHIND + " The system could not keep up with the rate.",
+                        COMPILING + " The JIT compilers still took a tenth of the CPU time or more.",
+                        FAILED + " A round failed, or the run had no time left for it.")
+                .filter(line -> text.contains(line.substring(0, 1)))
+                .collect(Collectors.joining(" "));
+        return legend.isEmpty() ? "" : "\n" + legend + "\n";
+    }
+}

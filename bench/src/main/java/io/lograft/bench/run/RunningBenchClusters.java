@@ -1,0 +1,74 @@
+package io.lograft.bench.run;
+
+import io.lograft.bench.cluster.BenchCluster;
+import io.lograft.bench.cluster.BenchClusterSpec;
+import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.cluster.KafkaBenchCluster;
+import io.lograft.bench.cluster.LograftBenchCluster;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Holds the benchmark's Kafka and Lograft clusters for one {@code BenchClusterSpec}. Each starts on first use. */
+final class RunningBenchClusters implements Closeable {
+    private final BenchEnvironment workbench;
+    private final BenchClusterSpec shape;
+    private final Map<BenchmarkedSystem, BenchCluster> running = new ConcurrentHashMap<>();
+    private final Set<BenchmarkedSystem> warm = ConcurrentHashMap.newKeySet();
+
+    RunningBenchClusters(BenchEnvironment workbench, BenchClusterSpec shape) {
+        this.workbench = workbench;
+        this.shape = shape;
+    }
+
+    BenchClusterSpec shape() {
+        return shape;
+    }
+
+    BenchCluster of(BenchmarkedSystem contender) throws Exception {
+        BenchCluster brokers = running.get(owner(contender));
+        if (brokers == null) {
+            brokers = contender == BenchmarkedSystem.KAFKA
+                    ? new KafkaBenchCluster(workbench, shape)
+                    : new LograftBenchCluster(workbench, shape);
+            running.put(owner(contender), brokers);
+            brokers.start();
+        }
+        return brokers;
+    }
+
+    List<BenchCluster> running() {
+        return List.copyOf(running.values());
+    }
+
+    /** Whether the contender has warmed up with the brokers that run now. */
+    boolean isWarm(BenchmarkedSystem contender) {
+        return warm.contains(contender);
+    }
+
+    void markWarm(BenchmarkedSystem contender) {
+        warm.add(contender);
+    }
+
+    void discard(BenchmarkedSystem contender) throws IOException {
+        warm.removeIf(each -> owner(each) == owner(contender));
+        BenchCluster brokers = running.remove(owner(contender));
+        if (brokers != null) {
+            brokers.close();
+        }
+    }
+
+    /** Both clients of Lograft use the same brokers. */
+    private static BenchmarkedSystem owner(BenchmarkedSystem contender) {
+        return contender == BenchmarkedSystem.KAFKA ? BenchmarkedSystem.KAFKA : BenchmarkedSystem.SDK;
+    }
+
+    @Override
+    public void close() throws IOException {
+        discard(BenchmarkedSystem.KAFKA);
+        discard(BenchmarkedSystem.SDK);
+    }
+}

@@ -1,0 +1,28 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.mirror.runtime.MirrorTargetAccessControl;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MirrorChange;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Applies the ACL and user changes that a mirror copies from its source, and writes them to the audit log with "mirror
+ * NAME" as the user.
+ */
+record AuditedMirrorAclWriter(BrokerAuthorizer authorizer, AccessChangeService changes)
+        implements MirrorTargetAccessControl {
+    @Override
+    public boolean isSuperUser(String user) {
+        return authorizer.acls().isSuperUser(new CallerIdentity(user, CallerIdentity.Proof.CERTIFICATE, ""));
+    }
+
+    @Override
+    public CompletableFuture<MetadataCommandReply> submit(MirrorChange.CopyAccess copy) {
+        CallerIdentity mirror = new CallerIdentity("mirror " + copy.mirror(), CallerIdentity.Proof.BROKER, "");
+        return changes.submitAudited(authorizer, mirror, copy.change(), new MetadataCommand.AlterMirror(copy));
+    }
+}

@@ -1,0 +1,161 @@
+package io.lograft.broker.app;
+
+import io.grpc.BindableService;
+import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
+import io.lograft.broker.api.operations.LagOffsetFetcher;
+import io.lograft.broker.api.remote.BackupServiceApi;
+import io.lograft.broker.api.remote.RestorePointPeerClient;
+import io.lograft.broker.api.restore.RestoreServiceApi;
+import io.lograft.broker.app.config.RemoteStorageConfig;
+import io.lograft.broker.app.remote.RemoteStorage;
+import io.lograft.broker.app.remote.SchemaBackups;
+import io.lograft.broker.app.services.CoordinatorServices;
+import io.lograft.broker.app.services.GrpcServiceFactory;
+import io.lograft.broker.app.services.PartitionServices;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.RestorePointQueryHandler;
+import io.lograft.broker.remote.backup.RestorePointWriter;
+import io.lograft.broker.remote.backup.SchemaBackupWriter;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
+import io.lograft.broker.remote.point.RestorePointBlockedReason;
+import io.lograft.broker.remote.restore.BucketReader;
+import io.lograft.broker.remote.restore.ClusterRestore;
+import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
+import io.lograft.broker.remote.restore.FormerClusterObjectCleaner;
+import io.lograft.broker.remote.restore.RestoreContext;
+import io.lograft.broker.remote.restore.TopicRestore;
+import io.lograft.broker.schema.registry.SchemaRegistryImage;
+import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.service.AccessChangeService;
+import java.security.SecureRandom;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Creates the components that back up to and restore from remote storage, and connects them to the rest of the broker.
+ * No thread starts until there is work.
+ */
+record BackupRestoreWiring(
+        GrpcServiceFactory.Parts parts,
+        PartitionServices partitions,
+        CoordinatorServices coordinators,
+        RemoteStorage remote,
+        ThreadSource threads,
+        SchemaStore schemas) {
+    private static final int BACKUP_THREADS = 2;
+
+    /** Creates the backups, and starts them if remote storage is configured. */
+    ClusterBackupRuntime startBackups(BrokerMetrics metrics) {
+        RemoteStorageConfig config = parts.config().remote();
+        Executor writers = threads.workers("backup", BACKUP_THREADS);
+        LagOffsetFetcher leaders = new LagOffsetFetcher(
+                parts.state(),
+                new GrpcListOffsetsHandler(partitions.replicas(), parts.facts(), partitions.offsets()),
+                parts.peers());
+        BackupContext context = new BackupContext(
+                parts.config().brokerId(),
+                parts.session()::image,
+                remote.callsOn(writers),
+                remote.loop(),
+                writers,
+                remote.tasks());
+
+        // A read waits while the registry has no leader, and must not hold up the other backups.
+        Executor reader = threads.workers("backup-schemas", 1);
+        SchemaBackupWriter<SchemaRegistryImage> registry = SchemaBackups.series(
+                context, schemas::image, () -> CompletableFuture.supplyAsync(schemas::current, reader));
+        LegacyOffsetBackupScheduler legacy = new LegacyOffsetBackupScheduler(
+                context,
+                offsetCollector(),
+                ids -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(ids), writers));
+        ClusterBackupRuntime backups = new ClusterBackupRuntime(
+                context,
+                new RestorePointWriter.PointSources(
+                        parts.session()::barrier, new RestorePointPeerClient(parts.peers())::query, registry),
+                legacy,
+                config.backupInterval().toMillis());
+        register(backups.points(), metrics);
+        metrics.register(
+                Metric.REMOTE_BACKUP_LAG,
+                () -> Math.max(backups.recency().overdueMs(), registry.overdueMs()) / 1_000.0);
+        if (config.url().isPresent()) {
+            backups.start();
+            legacy.start(config.backupInterval().toMillis());
+            registry.start();
+        }
+        return backups;
+    }
+
+    private OffsetBackupCollector offsetCollector() {
+        return new OffsetBackupCollector(
+                parts.coordinators()::snapshots, coordinators.queues()::snapshots, parts.session()::image);
+    }
+
+    private void register(RestorePointWriter points, BrokerMetrics metrics) {
+        metrics.register(Metric.RESTORE_POINT_AGE, () -> {
+            long timeMs = points.status().timeMs();
+            return timeMs == 0 ? 0 : Math.max(0, remote.loop().clock().wallMs() - timeMs) / 1_000.0;
+        });
+        for (RestorePointBlockedReason.Cause cause : RestorePointBlockedReason.Cause.values()) {
+            metrics.register(
+                    Metric.RESTORE_POINT_DELAY,
+                    cause.name().toLowerCase(Locale.ROOT),
+                    () -> points.status().delayMsBy(cause) / 1_000.0);
+        }
+    }
+
+    BindableService backupService(ClusterBackupRuntime backups) {
+        return new BackupServiceApi(
+                parts.config().brokerId(),
+                new RestorePointQueryHandler(
+                        parts.session()::image,
+                        offsetCollector(),
+                        partitions.offsets(),
+                        parts.registry(),
+                        remote.logs()),
+                parts.config().remote().url().map(url -> backups.points()),
+                parts.peers());
+    }
+
+    BindableService service() {
+        RemoteStorageConfig config = parts.config().remote();
+        EventLoop loop = remote.loop();
+        Executor work = threads.workers("restore", BucketReader.CONCURRENCY);
+        RestoreContext context = new RestoreContext(
+                parts.session()::image,
+                parts.session()::submit,
+                BucketReader.retrying(remote.callsOn(work), RestoreContext.pauses(loop, work)),
+                loop,
+                work,
+                new SecureRandom()::nextLong);
+        ClusterRestore cluster = new ClusterRestore(
+                context,
+                config.url(),
+                parts.config().storage().log().cleanup(),
+                new CoordinatorOffsetRestorer(coordinators.shareGroups(), parts.peers(), context),
+                (saved, jumpCount) -> CompletableFuture.runAsync(
+                        () -> SchemaBackups.restore(saved, jumpCount, schemas::change), work));
+        if (config.url().isPresent()) {
+            keepSweeping(context, config);
+            remote.tasks().start(cluster.continuation());
+        }
+        return new RestoreServiceApi(
+                new TopicRestore(context),
+                cluster,
+                new AccessChangeService(parts.session()::submit),
+                parts.topicCommands());
+    }
+
+    /** The source's backups stay at least until this cluster has saved its own offsets. */
+    private void keepSweeping(RestoreContext context, RemoteStorageConfig config) {
+        long delayMs = Math.max(
+                config.deleteDelay().toMillis(), 2 * config.backupInterval().toMillis());
+        remote.tasks().start(new FormerClusterObjectCleaner(context, delayMs));
+    }
+}

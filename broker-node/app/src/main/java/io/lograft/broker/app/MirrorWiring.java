@@ -1,0 +1,60 @@
+package io.lograft.broker.app;
+
+import io.grpc.BindableService;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.api.mirror.MirrorServiceApi;
+import io.lograft.broker.app.config.MirrorConfig;
+import io.lograft.broker.app.services.CoordinatorServices;
+import io.lograft.broker.app.services.GrpcServiceFactory;
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
+import io.lograft.broker.mirror.runtime.MirrorContext;
+import io.lograft.broker.mirror.runtime.MirrorMetadataClient;
+import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
+import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.read.FetchBatchSource;
+import java.security.SecureRandom;
+import java.util.function.Consumer;
+
+/** Creates the runtime and the gRPC service for mirrors, and connects them to the rest of the broker. */
+record MirrorWiring(MirrorRuntime runtime, BindableService service) {
+    private static final long FETCH_BYTES_MIN = 16L << 20;
+
+    /** To be called before the session starts. */
+    static MirrorWiring of(
+            GrpcServiceFactory.Parts parts,
+            FetchBatchSource readSource,
+            CoordinatorServices coordinators,
+            SchemaStore schemas,
+            BrokerAuthorizer authorizer,
+            Consumer<Throwable> fatal) {
+        MirrorConfig config = parts.config().mirrors();
+        MirrorClientConfigReader files = new MirrorClientConfigReader(config.directory());
+        MirrorSchemaCopiers registries =
+                new MirrorSchemaCopiers(files, schemas, new ThreadPerTask("mirror-schemas", fatal));
+        AccessChangeService access = new AccessChangeService(parts.session()::submit);
+        MirrorRuntime runtime = MirrorRuntime.onThreads(
+                new MirrorContext(
+                        new KafkaSourceConnector(files, registries),
+                        new MirrorMetadataClient(parts.state(), parts.topicCommands()),
+                        new MirrorTargetLogs(parts.registry(), readSource),
+                        new GrpcMirrorPeers(coordinators.groups(), coordinators.queues(), parts.peers()),
+                        new AuditedMirrorAclWriter(authorizer, access),
+                        new MirrorContext.Settings(
+                                parts.config().topics(),
+                                parts.config().remote().newTopicSettings(),
+                                config.topicsInterval(),
+                                config.offsetsInterval(),
+                                FETCH_BYTES_MIN + MemoryBudgetCategory.MIRRORS.bytesOfThisProcess()),
+                        Clock.SYSTEM,
+                        new SecureRandom()::nextLong),
+                fatal);
+        parts.session().addListener((before, now, records) -> registries.forgetEnded(now));
+        parts.session().addListener((before, now, records) -> runtime.follow(now));
+        return new MirrorWiring(runtime, new MirrorServiceApi(runtime, access));
+    }
+}

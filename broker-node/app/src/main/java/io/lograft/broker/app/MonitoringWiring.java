@@ -1,0 +1,218 @@
+package io.lograft.broker.app;
+
+import io.grpc.BindableService;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
+import io.lograft.broker.api.operations.DiagnosticsServiceApi;
+import io.lograft.broker.api.operations.HistoryServiceApi;
+import io.lograft.broker.api.operations.LagOffsetFetcher;
+import io.lograft.broker.api.operations.OperationsServiceApi;
+import io.lograft.broker.app.logging.LoggingSettings;
+import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.app.services.CoordinatorServices;
+import io.lograft.broker.app.services.GrpcServiceFactory;
+import io.lograft.broker.app.services.PartitionServices;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.BlockingTaskPool;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.group.GroupOffsetsSummary;
+import io.lograft.broker.host.ScrubService;
+import io.lograft.broker.http.HealthAndMetricsEndpoints;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.monitoring.BrokerProcessInfo;
+import io.lograft.broker.monitoring.EventLog;
+import io.lograft.broker.monitoring.GroupLags;
+import io.lograft.broker.monitoring.MetricsHistoryRecorder;
+import io.lograft.broker.monitoring.OpenTransactionMetrics;
+import io.lograft.broker.monitoring.TopicTraffic;
+import io.lograft.broker.monitoring.UnreachableLeaderFinder;
+import io.lograft.broker.monitoring.VoterShortage;
+import io.lograft.broker.queue.runtime.BrokerQueueService;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.policy.TopicPolicyGuard;
+import io.lograft.broker.transaction.TransactionEndReason;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.model.SettingValue;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Creates and connects a broker's monitoring: the metrics scrape, the event log, the metrics history, and the
+ * operations and diagnostics services. It also applies dynamic logging settings.
+ */
+final class MonitoringWiring implements AutoCloseable {
+    private static final long TICK_MS = 1_000;
+    private static final long GROUPS_MS_MAX = 1_000;
+
+    private final GrpcServiceFactory.Parts parts;
+    private final ClusterState state;
+    private final MicrometerMetrics metrics;
+    private final EventLog eventLog = new EventLog();
+    private final Clock clock = Clock.SYSTEM;
+    private final TopicTraffic traffic;
+    private final SettingSources settings;
+    private final LagOffsetFetcher leaders;
+    private final BrokerQueueService queues;
+    private final BlockingTaskPool worker;
+    private final OperationsServiceApi service;
+    private final BrokerAuthorizer authorizer;
+    private final DiagnosticsServiceApi diagnostics;
+    private final MetricsHistoryRecorder history = new MetricsHistoryRecorder(clock.wallMs());
+    private final MetricsHistorySampler sampling = new MetricsHistorySampler(this::sampleHistory);
+    private final HistoryServiceApi historyService;
+
+    MonitoringWiring(
+            GrpcServiceFactory.Parts parts,
+            PartitionServices partitions,
+            CoordinatorServices coordinators,
+            SecurityWiring security,
+            ScrubService scrubs,
+            MicrometerMetrics metrics,
+            Consumer<Throwable> fatal) {
+        this.parts = parts;
+        this.state = parts.state();
+        this.metrics = metrics;
+        settings = parts.settings();
+        queues = coordinators.queues();
+        traffic = new TopicTraffic(parts.registry(), clock.nowMs());
+        worker = new BlockingTaskPool("operations", 1, fatal);
+        PeerCalls peers = parts.peers();
+        leaders = new LagOffsetFetcher(
+                parts.state(),
+                new GrpcListOffsetsHandler(partitions.replicas(), parts.facts(), partitions.offsets()),
+                peers);
+        TopicPolicyGuard policies = parts.policies();
+        service = new OperationsServiceApi(
+                new OperationsServiceApi.LocalSources(
+                        parts.state(), eventLog, settings, partitions.replicas(), policies, scrubs::damaged),
+                parts.clientCommands(),
+                security::upgradeBlockedReason,
+                peers,
+                worker);
+        authorizer = security.authorizer();
+        BrokerDiagnosticsCollector report = new BrokerDiagnosticsCollector(
+                state.self(),
+                () -> settings.ofBroker(state.image()),
+                eventLog,
+                () -> scrape(HealthAndMetricsEndpoints.Detail.TOPICS),
+                new ThreadPerTask("report", fatal));
+        diagnostics = new DiagnosticsServiceApi(state, authorizer.clients(), report::gather, peers, worker);
+        historyService = new HistoryServiceApi(state, history, peers, worker);
+        metrics.register(Metric.OLDEST_PROBLEM, () -> eventLog.oldestProblemMs(clock.wallMs()) / 1_000.0);
+        metrics.register(
+                Metric.POLICY_VIOLATIONS,
+                () -> policies.violations(state.image()).size());
+        metrics.register(Metric.MISSING_VOTERS, () -> voterShortage().missingCount());
+        metrics.register(
+                Metric.UNREACHABLE_LEADERS,
+                () -> UnreachableLeaderFinder.of(state.image()).size());
+        for (TransactionEndReason ending : TransactionEndReason.values()) {
+            metrics.register(
+                    Metric.ENDED_TRANSACTIONS,
+                    ending.name().toLowerCase(Locale.ROOT),
+                    () -> coordinators.transactionCoordinators().endedCount(ending));
+        }
+    }
+
+    private VoterShortage voterShortage() {
+        return VoterShortage.of(state.configuredVoters(), state.voters(), state.image());
+    }
+
+    /** To be called before the session starts. */
+    void start(EventLoop metadata, BrokerSettingsPublisher announcer) {
+        BrokerSession session = parts.session();
+        session.addListener((before, now, records) -> {
+            eventLog.changed(before, now, records, clock.wallMs());
+            announcer.announce();
+            Map<String, SettingValue> own = settings.ofBroker(now);
+            LoggingSettings.OF_PROCESS.use(
+                    own.get(OperationsSettingTable.LOGGING_LEVEL.key()).text(),
+                    own.get(OperationsSettingTable.LOGGING_FORMAT.key()).text());
+        });
+        metadata.scheduleEvery(TICK_MS, () -> {
+            eventLog.tick(session.image(), session.controller(), clock.wallMs());
+            eventLog.checkVoters(voterShortage(), clock.wallMs());
+            traffic.sample(session.image(), clock.nowMs());
+            sampling.tick(clock.wallMs());
+            announcer.announce();
+        });
+    }
+
+    BindableService diagnostics() {
+        return diagnostics;
+    }
+
+    BindableService service() {
+        return service;
+    }
+
+    /** Returns all metrics. Blocks for up to five seconds while it queries the leaders for consumer lag. */
+    String scrape(HealthAndMetricsEndpoints.Detail detail) {
+        ClusterImage image = parts.session().image();
+        CompletableFuture<OpenTransactionMetrics> backlog =
+                OpenTransactionMetrics.of(parts.registry().all());
+        String lags = GroupLags.metrics(standings(), image, leaders);
+        return metrics.scrape()
+                + authorizer.requests().metrics()
+                + authorizer.clients().metrics()
+                + sickBrokers(image)
+                + lags
+                + queues.metrics().join()
+                + backlog.join().metrics(clock.wallMs())
+                + (detail == HealthAndMetricsEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
+    }
+
+    /** Every broker reports on all, because a sick one may not answer its own scrape. */
+    private static String sickBrokers(ClusterImage image) {
+        MetricFamily family = new MetricFamily(Metric.IS_SICK);
+        image.brokers().forEach((id, broker) -> family.add(broker.verdicts().isEmpty() ? 0 : 1, id.toString()));
+        return family.text();
+    }
+
+    private void sampleHistory(long wallMs) {
+        ClusterImage image = parts.session().image();
+        history.recordTraffic(wallMs, traffic.sums(image));
+        history.recordLatency(wallMs, metrics.commitMs(0.5), metrics.commitMs(0.99));
+        history.recordProcess(wallMs, BrokerProcessInfo.cpuTime(), BrokerProcessInfo.heapUsedBytes());
+        history.recordQueues(
+                wallMs,
+                queues.samples().join().stream()
+                        .map(one -> new MetricsHistoryRecorder.QueueBacklog(
+                                one.queue(),
+                                one.partition().topic(),
+                                one.status().lag(),
+                                one.status().oldestAgeMs(),
+                                one.status().dead()))
+                        .toList());
+        history.recordLags(wallMs, GroupLags.of(standings(), image, leaders));
+    }
+
+    /**
+     * Returns no groups if there is no controller. No leader confirms its offsets then, and the scrape that reports the
+     * outage must not wait for them.
+     */
+    private List<GroupOffsetsSummary> standings() {
+        return parts.session().controller().isPresent()
+                ? parts.coordinators().offsetSummaries(GROUPS_MS_MAX).join()
+                : List.of();
+    }
+
+    BindableService historyService() {
+        return historyService;
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

@@ -1,0 +1,111 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
+import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupOffsetsSummary;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.legacy.SurvivingEpochEndOffsets;
+import io.lograft.broker.remote.point.RestorePointBuilder;
+import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Collects the offsets of groups and queues from this broker's coordinators, for a backup to remote storage.
+ * Thread-safe.
+ */
+public record OffsetBackupCollector(
+        Supplier<CompletableFuture<List<Snapshot<GroupOffsetsSummary>>>> groups,
+        Supplier<CompletableFuture<List<Snapshot<QueueStateShard.Start>>>> queues,
+        Supplier<ClusterImage> image)
+        implements Supplier<CompletableFuture<List<ShardOffsets>>> {
+    @Override
+    public CompletableFuture<List<ShardOffsets>> get() {
+        return groups.get()
+                .thenCombine(
+                        queues.get(),
+                        (ofGroups, ofQueues) -> Stream.concat(
+                                        ofGroups.stream().map(this::ofGroups),
+                                        ofQueues.stream().map(this::ofQueues))
+                                .toList());
+    }
+
+    private ShardOffsets ofGroups(Snapshot<GroupOffsetsSummary> shard) {
+        ClusterImage now = image.get();
+        List<BackedUpGroupOffset> offsets = new ArrayList<>();
+        Map<String, Set<TopicId>> outputs = new HashMap<>();
+        Set<PendingTransaction> pending = new HashSet<>();
+        for (GroupOffsetsSummary group : shard.entries()) {
+            group.pending().stream()
+                    .filter(one -> readsUploads(one, now))
+                    .map(GroupOverview.Pending::transaction)
+                    .forEach(one -> pending.add(new PendingTransaction(one.producerId(), one.number())));
+            group.offsets()
+                    .forEach((partition, committed) -> offsets.add(new BackedUpGroupOffset(
+                            group.groupId(), partition, offsetOf(partition, committed, now), committed.metadata())));
+            if (!group.outputs().isEmpty()) {
+                outputs.put(group.groupId(), group.outputs());
+            }
+        }
+        return new ShardOffsets(BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
+    }
+
+    /** A topic without uploads comes back empty, so no restore point has to wait for its offsets. */
+    private static boolean readsUploads(GroupOverview.Pending pending, ClusterImage now) {
+        return pending.partitions().stream()
+                .flatMap(partition -> now.hostedTopic(partition.topic()).stream())
+                .anyMatch(RestorePointBuilder::uploads);
+    }
+
+    private ShardOffsets ofQueues(Snapshot<QueueStateShard.Start> shard) {
+        ClusterImage now = image.get();
+        List<BackedUpGroupOffset> offsets = new ArrayList<>();
+        Map<String, Set<TopicId>> outputs = new HashMap<>();
+        for (QueueStateShard.Start start : shard.entries()) {
+            offsets.add(BackedUpGroupOffset.ofQueue(
+                    start.queue(), start.partition(), offsetOf(start, now), start.deadLetterEpoch()));
+            QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
+                    .ofGroup(now.settings(SettingsOwner.group(start.queue())))
+                    .flatMap(now::topic)
+                    .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));
+        }
+        return new ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
+    }
+
+    /**
+     * Caps a committed offset at the end of the records that a restore has kept. A consumer may commit, after a
+     * restore, an offset that it read before. Only the commit's leader epoch reveals that, and backups do not store it.
+     */
+    private static long offsetOf(PartitionId partition, CommittedOffset committed, ClusterImage now) {
+        return committed.leaderEpoch() < 0
+                ? committed.offset()
+                : Math.min(committed.offset(), keptEnd(partition, committed.leaderEpoch(), now));
+    }
+
+    /** A queue's state is lowered only when the leader of a restored partition has loaded it. */
+    private static long offsetOf(QueueStateShard.Start start, ClusterImage now) {
+        return start.deadLetterEpoch().isPresent()
+                ? start.offset()
+                : Math.min(start.offset(), keptEnd(start.partition(), start.lastEpoch(), now));
+    }
+
+    private static long keptEnd(PartitionId partition, int leaderEpoch, ClusterImage now) {
+        return SurvivingEpochEndOffsets.keptIn(now).of(partition, leaderEpoch);
+    }
+}

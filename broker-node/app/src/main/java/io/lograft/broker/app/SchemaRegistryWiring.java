@@ -1,0 +1,155 @@
+package io.lograft.broker.app;
+
+import io.grpc.BindableService;
+import io.lograft.broker.app.config.SchemaRegistryConfig;
+import io.lograft.broker.app.listeners.PortTakenException;
+import io.lograft.broker.app.listeners.SchemaRegistryEndpoint;
+import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.app.services.GrpcServiceFactory;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.BlockingTaskPool;
+import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.gateway.EmbeddedClientFactory;
+import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.schema.grpc.SchemaServiceApi;
+import io.lograft.broker.schema.records.ConsumerSchemaIdScanner;
+import io.lograft.broker.schema.records.ProduceSchemaValidator;
+import io.lograft.broker.schema.records.SchemaUsageFinder;
+import io.lograft.broker.schema.records.TopicSchemaIdScanner;
+import io.lograft.broker.schema.registry.CachingSchemaParser;
+import io.lograft.broker.schema.rest.SchemaRegistryRestHandler;
+import io.lograft.broker.schema.service.SchemaInUseGuard;
+import io.lograft.broker.schema.service.SchemaRegistryReadService;
+import io.lograft.broker.schema.service.SchemaRegistryWriteService;
+import io.lograft.broker.schema.service.SchemaTaskExecutor;
+import io.lograft.broker.schema.store.BlockingGrpcCallRunner;
+import io.lograft.broker.schema.store.SchemaLogGrpcClient;
+import io.lograft.broker.schema.store.SchemaLogLeaderServiceApi;
+import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.model.InternalTopic;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Creates the built-in schema registry with its store, threads, gRPC services and REST listener, and connects it to the
+ * rest of the broker.
+ */
+final class SchemaRegistryWiring implements AutoCloseable {
+    private static final long FOLLOW_MS = 1_000;
+    private static final int SEGMENT_BYTES = 16 << 20;
+    private static final int CALLS_MAX = 1_000;
+    private static final int CHECK_THREADS = 2;
+    private static final Duration SEARCH_REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    private final SecurityWiring security;
+    private final BlockingTaskPool checks;
+
+    /** Client calls wait for inter-broker calls, so each kind has its own concurrency limit. */
+    private final BoundedVirtualThreadExecutor clientCalls;
+
+    private final BoundedVirtualThreadExecutor brokerCalls;
+    private final BoundedVirtualThreadExecutor following;
+    private final SchemaStore store;
+    private final SchemaRegistryReadService reads;
+    private final SchemaRegistryWriteService changes;
+    private final SchemaInUseGuard guards;
+    private final ProduceSchemaValidator validation;
+    private final SchemaLogLeaderServiceApi ledLog;
+    private final SchemaRegistryEndpoint endpoint;
+
+    /** Creates the registry without opening its listener. */
+    SchemaRegistryWiring(
+            GrpcServiceFactory.Parts parts,
+            LeaderOffsetLookup offsets,
+            SecurityWiring security,
+            TopicSchemaIdScanner records,
+            Consumer<Throwable> fatal) {
+        SchemaRegistryConfig config = parts.config().registry();
+        this.security = security;
+        endpoint = new SchemaRegistryEndpoint(config, security, fatal);
+        checks = new BlockingTaskPool("schema-check", CHECK_THREADS, fatal);
+        clientCalls = new BoundedVirtualThreadExecutor("schema-call", CALLS_MAX, fatal);
+        brokerCalls = new BoundedVirtualThreadExecutor("schema-log", CALLS_MAX, fatal);
+        following = new BoundedVirtualThreadExecutor("schema-follow", 1, fatal);
+        BrokerSession session = parts.session();
+        CoordinatorTopic topic = new CoordinatorTopic(
+                InternalTopic.SCHEMAS,
+                session::image,
+                session::submit,
+                new CoordinatorTopic.Settings(
+                        1,
+                        config.replicationFactor(),
+                        SEGMENT_BYTES,
+                        parts.config().topics()));
+        store = new SchemaStore(
+                new SchemaLogGrpcClient(
+                        topic,
+                        session::image,
+                        () -> session.barrier().thenAccept(index -> {}),
+                        parts.peers()::channelTo),
+                Clock.SYSTEM);
+        ledLog = new SchemaLogLeaderServiceApi(
+                session::image, parts.registry(), offsets, Clock.SYSTEM, new BlockingGrpcCallRunner(brokerCalls));
+        SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), checks);
+        reads = new SchemaRegistryReadService(store, work);
+        guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, Clock.SYSTEM));
+        validation = new ProduceSchemaValidator(store, clientCalls);
+        changes = new SchemaRegistryWriteService(
+                store, work, guards, () -> MirrorSchemaCopiers.newIdBlockedReason(session.image()));
+    }
+
+    /** This broker's copy of the registry. */
+    SchemaStore store() {
+        return store;
+    }
+
+    /** Reads the topics as this broker, within its memory for readers. */
+    static TopicSchemaIdScanner records(
+            EmbeddedClientFactory clients, EmbeddedConsumerMemoryBudget budget, BrokerSession session) {
+        return new ConsumerSchemaIdScanner(() -> clients.asBroker(SEARCH_REQUEST_TIMEOUT), session::image, reader -> {
+            try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = budget.open(new Tenant("the schema registry"))) {
+                reader.accept(memory);
+            }
+        });
+    }
+
+    ProduceSchemaValidator validation() {
+        return validation;
+    }
+
+    BindableService clientService() {
+        return new SchemaServiceApi(reads, changes, guards, new BlockingGrpcCallRunner(clientCalls));
+    }
+
+    BindableService brokerService() {
+        return ledLog;
+    }
+
+    /** Opens the port; fails with a {@link PortTakenException} for one that the configuration requires. */
+    void start(EventLoop timers, BrokerMetrics metrics) throws PortTakenException {
+        metrics.register(Metric.SCHEMAS, () -> store.image().schemaCount());
+        metrics.register(Metric.SCHEMA_VERSIONS, () -> store.image().versionCount());
+        metrics.register(Metric.SCHEMA_BYTES, () -> store.image().sizeBytes());
+        metrics.register(Metric.SCHEMA_CHANGES, changes::changeCount);
+        metrics.register(Metric.REFUSED_SCHEMAS, changes::refusedSchemaCount);
+        timers.scheduleEvery(FOLLOW_MS, () -> following.tryExecute(store::follow));
+        endpoint.open(new SchemaRegistryRestHandler(
+                reads, changes, security.httpAuthenticator()::caller, security.unreadResponses()));
+    }
+
+    @Override
+    public void close() {
+        endpoint.close();
+        following.close();
+        clientCalls.close();
+        brokerCalls.close();
+        checks.close();
+    }
+}

@@ -1,0 +1,379 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
+import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.budget.SimpleApiLimits;
+import io.lograft.broker.controller.PreferredLeaderSettings;
+import io.lograft.broker.group.GroupMigrationPolicy;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.JournalConfig;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.LogTailCacheConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.transaction.TransactionSettings;
+import io.lograft.broker.validation.CompressionRules;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.broker.validation.TimestampRules;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.ratis.QuorumTimings;
+import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.QuorumSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ReplicationSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.metadata.setting.TransactionSettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import io.lograft.record.Compression;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Builds a {@link BrokerConfig} from the parsed settings, and rejects values that contradict each other. */
+final class BrokerConfigBuilder {
+
+    private final ConfigValues values;
+    private final boolean isPlaintextMeant;
+
+    BrokerConfigBuilder(ConfigValues values, boolean isPlaintextMeant) {
+        this.values = values;
+        this.isPlaintextMeant = isPlaintextMeant;
+    }
+
+    BrokerConfig build() throws ConfigException {
+        BrokerId brokerId = values.value(ConfigKeys.BROKER_ID);
+        NetworkConfig network = network();
+        return new BrokerConfig(
+                brokerId,
+                network,
+                metadata(brokerId, network),
+                topics(),
+                storage(),
+                RemoteStorageConfig.read(values),
+                liveness(),
+                groups(),
+                transactions(),
+                MirrorConfig.of(values),
+                SchemaRegistryConfig.of(values),
+                values.value(ConfigKeys.LISTENERS).rest(),
+                simpleApi(),
+                operations(),
+                SecurityConfigParser.read(values, network.kafka(), isPlaintextMeant));
+    }
+
+    private SimpleApiLimits simpleApi() throws ConfigException {
+        SimpleApiLimits ofHeap = SimpleApiLimits.ofHeap(Runtime.getRuntime().maxMemory());
+        return new SimpleApiLimits(
+                values.optional(NetworkSettingTable.PUBLISH_STREAMS_MAX).orElse(ofHeap.publishStreams()),
+                values.optional(NetworkSettingTable.SUBSCRIBE_STREAMS_MAX).orElse(ofHeap.subscribeStreams()),
+                values.optional(NetworkSettingTable.PUBLISH_CALLS_MAX).orElse(ofHeap.publishCalls()),
+                values.optional(NetworkSettingTable.FETCH_CALLS_MAX).orElse(ofHeap.fetchCalls()));
+    }
+
+    private OperationsConfig operations() throws ConfigException {
+        Optional<Path> registryFiles = values.optional(ConfigKeys.SCHEMA_REGISTRY_SECURITY_DIR);
+        return new OperationsConfig(
+                values.optional(OperationsSettingTable.RACK).orElse(""),
+                values.value(ReplicationSettingTable.REPLICA_SELECTOR).equalsIgnoreCase("rack"),
+                values.value(OperationsSettingTable.LOGGING_LEVEL),
+                values.value(OperationsSettingTable.LOGGING_FORMAT),
+                values.value(OperationsSettingTable.HAS_CONSOLE),
+                values.optional(OperationsSettingTable.CONSOLE_HOSTS).stream()
+                        .flatMap(hosts -> Stream.of(hosts.strip().split(" *, *")))
+                        .toList(),
+                values.value(OperationsSettingTable.CONSOLE_TAKES_REMOTE_CHANGES),
+                Stream.of(values.value(NetworkSettingTable.ROLES).split(" *, *"))
+                        .allMatch(NetworkSettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
+                values.value(TopicSettingTable.DELETES_TOPICS),
+                values.optional(ConfigKeys.SCHEMA_REGISTRY_URL)
+                        .map(urls -> new SchemaRegistryHttpClient(urls, registryFiles)));
+    }
+
+    private NetworkConfig network() throws ConfigException {
+        ListenerAddresses listeners = values.value(ConfigKeys.LISTENERS);
+        HostPort grpc = listeners.grpc();
+        Optional<HostPort> given = values.optional(ConfigKeys.ADVERTISED_ADDRESS);
+        HostPort advertised = given.isPresent() ? given.get() : new HostPort(reachableHost(grpc), grpc.port());
+        return new NetworkConfig(
+                grpc,
+                listeners.raft(),
+                listeners.http(),
+                advertised,
+                values.optional(ConfigKeys.EXTERNAL_ADDRESSES).orElse(Map.of()),
+                kafka(listeners.kafka()),
+                connections(),
+                values.optional(NetworkSettingTable.THREADS_PER_POOL));
+    }
+
+    private ConnectionConfig connections() throws ConfigException {
+        Map<String, Integer> overrides =
+                values.optional(ConfigKeys.CONNECTIONS_PER_IP_OVERRIDES).orElse(Map.of());
+        int ofAddressMax = values.value(NetworkSettingTable.CONNECTIONS_PER_IP);
+        values.require(
+                ofAddressMax > 0 || !overrides.isEmpty(),
+                NetworkSettingTable.CONNECTIONS_PER_IP,
+                "more than 0, unless " + NetworkSettingTable.CONNECTIONS_PER_IP_OVERRIDES.key()
+                        + " lets some host connect");
+        return new ConnectionConfig(
+                values.optional(NetworkSettingTable.CONNECTIONS_MAX).orElse(ConnectionConfig.UNLIMITED),
+                ofAddressMax,
+                overrides,
+                values.value(NetworkSettingTable.CONNECTION_RATE_MAX),
+                values.value(NetworkSettingTable.CONNECTION_IDLE_MAX),
+                values.value(NetworkSettingTable.FAILED_AUTHENTICATION_DELAY));
+    }
+
+    private KafkaListenerConfig kafka(List<HostPort> addresses) throws ConfigException {
+        Optional<List<HostPort>> advertised = values.optional(ConfigKeys.ADVERTISED_LISTENERS);
+        values.require(
+                advertised.isEmpty() || advertised.get().size() == addresses.size(),
+                ConfigKeys.ADVERTISED_LISTENERS,
+                "one address for each kafka:// listener, which are " + addresses.size());
+        List<KafkaListenerConfig.Listener> listeners = new ArrayList<>();
+        for (int i = 0; i < addresses.size(); i++) {
+            HostPort address = addresses.get(i);
+            HostPort announced = advertised.isPresent() ? advertised.get().get(i) : address;
+            listeners.add(new KafkaListenerConfig.Listener(
+                    address, new HostPort(reachableHost(announced), announced.port())));
+        }
+        List<String> names = values.optional(NetworkSettingTable.LISTENER_NAMES)
+                .map(text -> List.of(text.toUpperCase(Locale.ROOT).split(" *, *")))
+                .orElse(List.of());
+        values.require(
+                names.isEmpty()
+                        || (names.size() == addresses.size()
+                                && Set.copyOf(names).size() == names.size()),
+                NetworkSettingTable.LISTENER_NAMES,
+                "another name for each kafka:// listener, which are " + addresses.size());
+        return new KafkaListenerConfig(
+                listeners,
+                names,
+                values.isNonDefault(ConfigKeys.LISTENERS),
+                values.value(TopicSettingTable.CREATES_TOPICS));
+    }
+
+    private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {
+        Optional<List<VoterAddress>> given = values.optional(ConfigKeys.METADATA_VOTERS);
+        int raftPort = network.raft().port();
+        List<VoterAddress> voters = given.isPresent()
+                ? given.get()
+                : List.of(new VoterAddress(
+                        brokerId,
+                        reachableHost(network.raft()),
+                        raftPort,
+                        network.advertised().port()));
+        for (VoterAddress voter : voters) {
+            values.require(
+                    !voter.broker().equals(brokerId) || voter.raftPort() == raftPort,
+                    ConfigKeys.METADATA_VOTERS,
+                    "for this broker (" + brokerId.value() + ") the port of its raft:// listener, " + raftPort);
+        }
+        QuorumTimings usual = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
+        int min = values.optional(QuorumSettingTable.ELECTION_TIMEOUT_MIN).orElse(usual.electionMinMs());
+        int max = values.optional(QuorumSettingTable.ELECTION_TIMEOUT_MAX)
+                .orElse(Math.max(2 * min, usual.electionMaxMs()));
+        values.require(
+                max > min,
+                QuorumSettingTable.ELECTION_TIMEOUT_MAX,
+                "above metadata.election.timeout.min.ms (" + min + ")");
+        QuorumTimings timings = new QuorumTimings(
+                min,
+                max,
+                Math.min(min, usual.firstElectionMinMs()),
+                usual.firstElectionMaxMs(),
+                usual.submitTimeoutMs(),
+                usual.noOpPeriodMs(),
+                usual.snapshotPeriodMs());
+        return new MetadataConfig(
+                values.value(ConfigKeys.METADATA_DIR),
+                voters,
+                values.optional(ConfigKeys.BOOTSTRAP_SERVERS).orElse(List.of()),
+                values.value(QuorumSettingTable.BOOTSTRAP_ALONE),
+                timings,
+                leaderReturn());
+    }
+
+    private PreferredLeaderSettings leaderReturn() throws ConfigException {
+        long intervalSeconds = Math.min(Integer.MAX_VALUE, values.value(ReplicationSettingTable.LEADER_CHECK_SECONDS));
+        return new PreferredLeaderSettings(
+                values.value(ReplicationSettingTable.RETURNS_LEADERS),
+                intervalSeconds * 1_000,
+                values.value(ReplicationSettingTable.LEADER_RETURN_DELAY).toMillis());
+    }
+
+    private TopicDefaults topics() throws ConfigException {
+        return new TopicDefaults(
+                values.value(TopicSettingTable.NUM_PARTITIONS),
+                values.value(TopicSettingTable.REPLICATION_FACTOR),
+                values.value(TopicSettingTable.MIN_INSYNC_REPLICAS),
+                FlushMode.valueOf(values.value(TopicSettingTable.FLUSH_MODE).toUpperCase(Locale.ROOT)));
+    }
+
+    private StorageConfig storage() throws ConfigException {
+        int segmentBytesMax = values.value(StorageSettingTable.SEGMENT_BYTES);
+        // May be above the size of a segment: a batch that is so large has a segment to itself.
+        int messageBytesMax = values.value(RecordSettingTable.MESSAGE_BYTES_MAX);
+        LogConfig log = new LogConfig(
+                segmentBytesMax,
+                Duration.ofMillis(values.millisOrHours(StorageSettingTable.ROLL_MS, StorageSettingTable.ROLL_HOURS)),
+                values.value(StorageSettingTable.INDEX_INTERVAL_BYTES),
+                LogTailCacheConfig.DEFAULTS,
+                values.value(RecordSettingTable.PRODUCER_EXPIRY),
+                new ProducerStateBudget(
+                        values.optional(RecordSettingTable.PRODUCER_STATES_MAX)
+                                .orElse(ProducerStateBudget.statesOfHeap(
+                                        Runtime.getRuntime().maxMemory())),
+                        values.value(RecordSettingTable.PRODUCER_EXPIRY_MIN),
+                        Runtime.getRuntime().maxMemory()),
+                LogConfig.Timestamps.of(values.value(RecordSettingTable.TIMESTAMP_TYPE)),
+                cleanup());
+        int cores = Runtime.getRuntime().availableProcessors();
+        return new StorageConfig(
+                values.value(ConfigKeys.LOG_DIRS),
+                log,
+                produce(messageBytesMax),
+                values.optional(StorageSettingTable.RECOVERY_THREADS).orElse(cores),
+                values.optional(StorageSettingTable.OPEN_FILES_MAX),
+                new JournalConfig(values.value(StorageSettingTable.JOURNAL_BYTES)),
+                new LogMaintenanceConfig(
+                        values.value(RetentionSettingTable.RETENTION_CHECK_INTERVAL),
+                        cleaner(),
+                        values.value(StorageSettingTable.MOVE_BYTES_PER_SECOND),
+                        new ScrubConfig(
+                                values.value(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
+                                values.value(StorageSettingTable.SCRUB_INTERVAL_MS))));
+    }
+
+    private ProduceRules produce(int messageBytesMax) throws ConfigException {
+        return new ProduceRules(
+                messageBytesMax,
+                new CompressionRules(
+                        CompressionRules.typeOf(values.value(RecordSettingTable.COMPRESSION_TYPE)),
+                        Map.of(
+                                Compression.GZIP, values.value(RecordSettingTable.GZIP_LEVEL),
+                                Compression.LZ4, values.value(RecordSettingTable.LZ4_LEVEL),
+                                Compression.ZSTD, values.value(RecordSettingTable.ZSTD_LEVEL))),
+                new TimestampRules(
+                        values.value(RecordSettingTable.TIMESTAMP_BEFORE_MAX),
+                        values.value(RecordSettingTable.TIMESTAMP_AFTER_MAX)));
+    }
+
+    private CleanupConfig cleanup() throws ConfigException {
+        RetentionConfig retention = new RetentionConfig(
+                values.millisOrHours(RetentionSettingTable.RETENTION_MS, RetentionSettingTable.RETENTION_HOURS),
+                values.value(RetentionSettingTable.RETENTION_BYTES));
+        CompactionConfig compaction = new CompactionConfig(
+                values.value(RetentionSettingTable.CLEANER_RATIO),
+                values.value(RetentionSettingTable.CLEANER_LAG_MIN),
+                values.value(RetentionSettingTable.CLEANER_LAG_MAX),
+                values.value(RetentionSettingTable.CLEANER_TOMBSTONES));
+        Set<String> policies = values.value(RetentionSettingTable.CLEANUP_POLICY);
+        return new CleanupConfig(
+                policies.contains(RetentionSettingTable.DELETE),
+                policies.contains(RetentionSettingTable.COMPACT),
+                retention,
+                compaction);
+    }
+
+    private CleanerConfig cleaner() throws ConfigException {
+        Optional<Long> bytesPerSecondMax = values.optional(RetentionSettingTable.CLEANER_BYTES_PER_SECOND);
+        return new CleanerConfig(
+                values.value(RetentionSettingTable.CLEANER_ENABLED),
+                values.value(RetentionSettingTable.CLEANER_MAP_BYTES),
+                values.value(RetentionSettingTable.CLEANER_BUFFER_BYTES),
+                bytesPerSecondMax.isPresent() ? bytesPerSecondMax.get() : Double.MAX_VALUE,
+                values.value(RetentionSettingTable.CLEANER_BACKOFF));
+    }
+
+    private LivenessConfig liveness() throws ConfigException {
+        Duration heartbeat = values.value(ReplicationSettingTable.HEARTBEAT_INTERVAL);
+        Duration session = values.value(ReplicationSettingTable.SESSION_TIMEOUT);
+        if (values.optional(ReplicationSettingTable.SESSION_TIMEOUT).isEmpty()
+                && session.compareTo(heartbeat.multipliedBy(2)) < 0) {
+            session = heartbeat.multipliedBy(9).dividedBy(2); // Kafka's defaults have this proportion.
+        }
+        values.require(
+                session.compareTo(heartbeat.multipliedBy(2)) >= 0,
+                ReplicationSettingTable.SESSION_TIMEOUT,
+                "at least twice broker.heartbeat.interval.ms (" + heartbeat.toMillis() + ")");
+        return new LivenessConfig(
+                heartbeat,
+                session,
+                values.value(ReplicationSettingTable.DISCONNECT_GRACE),
+                values.value(ReplicationSettingTable.REPLICA_LAG_MAX));
+    }
+
+    private GroupConfig groups() throws ConfigException {
+        int sessionMin = values.value(GroupSettingTable.GROUP_SESSION_MIN);
+        int sessionMax = values.value(GroupSettingTable.GROUP_SESSION_MAX);
+        values.require(
+                sessionMax >= sessionMin,
+                GroupSettingTable.GROUP_SESSION_MAX,
+                "at least group.min.session.timeout.ms (" + sessionMin + ")");
+        GroupSettings standard = GroupSettings.DEFAULT;
+        GroupSettings settings = new GroupSettings(
+                sessionMin,
+                sessionMax,
+                Math.clamp(standard.sessionMsDefault(), sessionMin, sessionMax),
+                standard.rebalanceMsDefault(),
+                values.value(GroupSettingTable.GROUP_INITIAL_DELAY),
+                values.value(GroupSettingTable.GROUP_MEMBERS_MAX),
+                values.value(GroupSettingTable.OFFSET_METADATA_BYTES_MAX),
+                Duration.ofMinutes(values.value(GroupSettingTable.OFFSETS_RETENTION_MINUTES))
+                        .toMillis(),
+                values.value(RecordSettingTable.MESSAGE_BYTES_MAX),
+                values.value(GroupSettingTable.CONSUMER_SESSION),
+                values.value(GroupSettingTable.CONSUMER_HEARTBEAT),
+                GroupMigrationPolicy.valueOf(
+                        values.value(GroupSettingTable.CONSUMER_MIGRATION).toUpperCase(Locale.ROOT)));
+        return new GroupConfig(
+                settings,
+                values.value(GroupSettingTable.OFFSETS_PARTITIONS),
+                values.value(GroupSettingTable.OFFSETS_REPLICATION),
+                values.value(GroupSettingTable.OFFSETS_SEGMENT_BYTES),
+                new GroupCoordinatorMemoryBudget(values.optional(GroupSettingTable.STATE_BYTES_MAX)
+                        .orElse(GroupCoordinatorMemoryBudget.bytesOfHeap(
+                                Runtime.getRuntime().maxMemory()))));
+    }
+
+    private TransactionConfig transactions() throws ConfigException {
+        return new TransactionConfig(
+                new TransactionSettings(
+                        values.value(TransactionSettingTable.TRANSACTION_TIMEOUT_MAX),
+                        values.value(TransactionSettingTable.TRANSACTIONAL_ID_EXPIRATION)
+                                .toMillis()),
+                values.value(TransactionSettingTable.TRANSACTION_STATE_PARTITIONS),
+                values.value(TransactionSettingTable.TRANSACTION_STATE_REPLICATION),
+                values.value(TransactionSettingTable.TRANSACTION_STATE_SEGMENT_BYTES));
+    }
+
+    /** A name under which others reach a listener: its own, or this machine's where it listens everywhere. */
+    private static String reachableHost(HostPort listener) {
+        if (!listener.isAllInterfaces()) {
+            return listener.host();
+        }
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost"; // A machine that does not know its own name is not reached under it either.
+        }
+    }
+}

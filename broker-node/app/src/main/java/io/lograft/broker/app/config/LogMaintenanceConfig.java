@@ -1,0 +1,15 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.broker.host.scrub.ScrubConfig;
+import java.time.Duration;
+
+/**
+ * The broker's configuration of background work on logs: retention, compaction, moves between directories, and the
+ * scrub.
+ *
+ * @param retentionCheckInterval how often the broker checks for expired segments
+ * @param cleaner the limits of compaction
+ * @param moveBytesPerSecond how fast a replica is copied from one directory to another
+ */
+public record LogMaintenanceConfig(
+        Duration retentionCheckInterval, CleanerConfig cleaner, long moveBytesPerSecond, ScrubConfig scrub) {}

@@ -1,0 +1,65 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
+import io.lograft.metadata.setting.RemoteSettingTable;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The broker's configuration of remote (tiered) storage and backups.
+ *
+ * @param url empty if this broker has no remote storage
+ * @param cacheBytes empty to derive it from the heap
+ * @param deleteDelay how long the objects of a deleted topic are kept
+ * @param backupInterval how often changed offsets are backed up
+ * @param tier the default local retention of topics
+ * @param newTopicSettings the settings that a new topic gets unless its creator sets the same key
+ */
+public record RemoteStorageConfig(
+        Optional<String> url,
+        S3ConnectionSettings s3,
+        Optional<Long> cacheBytes,
+        long uploadBytesPerSecond,
+        long downloadBytesPerSecond,
+        Duration deleteDelay,
+        Duration backupInterval,
+        TierConfig tier,
+        Map<String, String> newTopicSettings) {
+
+    static RemoteStorageConfig read(ConfigValues values) throws ConfigException {
+        Optional<String> url = values.optional(RemoteSettingTable.REMOTE_URL);
+        S3ConnectionSettings s3 = new S3ConnectionSettings(
+                values.optional(RemoteSettingTable.REMOTE_ENDPOINT),
+                values.optional(RemoteSettingTable.REMOTE_REGION),
+                values.optional(RemoteSettingTable.REMOTE_CREDENTIALS),
+                values.optional(RemoteSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")),
+                values.optional(RemoteSettingTable.REMOTE_PROXY));
+        Optional<String> fault = url.flatMap(s3::faultWith);
+        if (fault.isPresent()) {
+            throw new ConfigException(fault.get());
+        }
+        return new RemoteStorageConfig(
+                url,
+                s3,
+                values.optional(RemoteSettingTable.REMOTE_CACHE_BYTES),
+                values.optional(RemoteSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.optional(RemoteSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.value(RemoteSettingTable.REMOTE_DELETE_DELAY),
+                values.value(RemoteSettingTable.REMOTE_BACKUP_INTERVAL),
+                TierConfig.ofBroker(
+                        values.value(RemoteSettingTable.LOCAL_RETENTION_MS),
+                        values.value(RemoteSettingTable.LOCAL_RETENTION_BYTES)),
+                newTopicSettings(values));
+    }
+
+    private static Map<String, String> newTopicSettings(ConfigValues values) throws ConfigException {
+        boolean tiers = values.value(RemoteSettingTable.TIERS_NEW_TOPICS);
+        values.require(
+                !tiers || values.optional(RemoteSettingTable.REMOTE_URL).isPresent(),
+                RemoteSettingTable.TIERS_NEW_TOPICS,
+                "false, unless " + RemoteSettingTable.REMOTE_URL.key() + " is set");
+        return tiers ? Map.of(RemoteSettingTable.REMOTE_STORAGE.topicKey(), "true") : Map.of();
+    }
+}

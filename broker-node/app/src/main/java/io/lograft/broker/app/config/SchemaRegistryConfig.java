@@ -1,0 +1,28 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.metadata.setting.OperationsSettingTable;
+import java.util.Optional;
+
+/**
+ * The broker's configuration of the built-in schema registry.
+ *
+ * @param listener the address of its REST API
+ * @param isRequired false for the default port, which is skipped if it is in use. The container image lists that port,
+ *     and may share its network with another registry
+ * @param replicationFactor the replication factor of {@code __schemas}
+ */
+public record SchemaRegistryConfig(Optional<HostPort> listener, boolean isRequired, int replicationFactor) {
+    private static final int USUAL_PORT = 8081;
+
+    /** A broker that names another registry leaves the default port to it, as that one may start later. */
+    static SchemaRegistryConfig of(ConfigValues values) throws ConfigException {
+        boolean isExplicit = values.isNonDefault(ConfigKeys.LISTENERS);
+        boolean hasOther = values.optional(ConfigKeys.SCHEMA_REGISTRY_URL).isPresent();
+        Optional<HostPort> listener =
+                values.value(ConfigKeys.LISTENERS).registry().filter(listed -> isExplicit || !hasOther);
+        return new SchemaRegistryConfig(
+                listener,
+                listener.filter(listed -> listed.port() != USUAL_PORT).isPresent(),
+                values.value(OperationsSettingTable.SCHEMAS_REPLICATION));
+    }
+}

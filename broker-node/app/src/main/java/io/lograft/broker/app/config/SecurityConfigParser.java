@@ -1,0 +1,115 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.access.Names;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.CertificateSubjectMapper;
+import io.lograft.broker.access.login.JwtAuthenticator;
+import io.lograft.broker.kafka.security.SslPrincipalRules;
+import io.lograft.broker.transport.TlsVersionsAndCiphers;
+import io.lograft.metadata.setting.SecuritySettingTable;
+import io.lograft.metadata.setting.Setting;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Parses and validates the broker's security settings into a {@link SecurityConfig}. */
+final class SecurityConfigParser {
+    static final Setting<Path> DIRECTORY = SecuritySettingTable.SECURITY_DIR.readAs(Path::of);
+    static final Setting<SecurityMode> MODE = SecuritySettingTable.SECURITY_MODE.readAs(SecurityConfigParser::mode);
+    static final Setting<Set<String>> SUPER_USERS =
+            SecuritySettingTable.SUPER_USERS.readAs(SecurityConfigParser::users);
+    static final Setting<CertificateSubjectMapper> PRINCIPAL_RULES =
+            SecuritySettingTable.PRINCIPAL_RULES.readAs(SslPrincipalRules::new);
+    static final Setting<Path> AUDIT_FILE = SecuritySettingTable.AUDIT_FILE.readAs(Path::of);
+    static final Setting<URL> TOKEN_KEYS = SecuritySettingTable.TOKEN_KEYS.readAs(SecurityConfigParser::url);
+    static final Setting<Set<String>> TOKEN_AUDIENCES =
+            SecuritySettingTable.TOKEN_AUDIENCES.readAs(text -> Set.copyOf(List.of(text.split(" *, *"))));
+
+    static final Setting<List<String>> TLS_VERSIONS =
+            SecuritySettingTable.TLS_VERSIONS.readAs(TlsVersionsAndCiphers::versionsIn);
+    static final Setting<List<String>> TLS_SUITES =
+            SecuritySettingTable.TLS_SUITES.readAs(TlsVersionsAndCiphers::suitesIn);
+
+    private SecurityConfigParser() {}
+
+    /** Builds the configuration from all these keys. */
+    static SecurityConfig read(ConfigValues settings, KafkaListenerConfig kafka, boolean isPlaintextMeant)
+            throws ConfigException {
+        Optional<Path> directory = settings.optional(DIRECTORY);
+        Optional<SecurityMode> configured = settings.optional(MODE);
+        SecurityMode mode = configured.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
+        settings.require(
+                (mode == SecurityMode.OPEN) == directory.isEmpty(),
+                MODE,
+                "open without security.dir; optional or required with a security.dir from \"lograft security init\"");
+        return new SecurityConfig(
+                mode,
+                configured.isPresent() || directory.isPresent(),
+                isPlaintextMeant,
+                directory,
+                settings.value(SUPER_USERS),
+                settings.optional(PRINCIPAL_RULES).orElse(CertificateSubjectMapper.WHOLE_SUBJECT),
+                settings.optional(AUDIT_FILE),
+                tokens(settings),
+                SaslConfigParser.read(settings, mode, kafka),
+                new TlsVersionsAndCiphers(
+                        settings.value(TLS_VERSIONS),
+                        settings.optional(TLS_SUITES).orElse(List.of())));
+    }
+
+    private static Optional<JwtAuthenticator.Settings> tokens(ConfigValues settings) throws ConfigException {
+        Optional<URL> keys = settings.optional(TOKEN_KEYS);
+        if (keys.isEmpty()) {
+            return Optional.empty();
+        }
+        for (Setting<?> needed : List.of(SecuritySettingTable.TOKEN_ISSUER, TOKEN_AUDIENCES)) {
+            settings.require(
+                    settings.optional(needed).isPresent(),
+                    needed,
+                    needed.allowed() + ", or tokens for other services would count here");
+        }
+        return Optional.of(new JwtAuthenticator.Settings(
+                keys.get(),
+                settings.value(SecuritySettingTable.TOKEN_ISSUER),
+                settings.value(TOKEN_AUDIENCES),
+                settings.value(SecuritySettingTable.TOKEN_USER)));
+    }
+
+    private static SecurityMode mode(String text) {
+        return Stream.of(SecurityMode.values())
+                .filter(mode -> mode.word().equalsIgnoreCase(text))
+                .findFirst()
+                .orElseThrow(IllegalArgumentException::new);
+    }
+
+    private static Set<String> users(String text) {
+        if (text.matches(".*, *" + Names.USER + ".*")) {
+            throw new IllegalArgumentException("a comma would be part of a name");
+        }
+        return Stream.of(text.split(" *; *")).map(Names::user).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * Parses the JWKS URL, which must use TLS unless it is local. An attacker who can change the keys in transit can
+     * authenticate as any user.
+     */
+    private static URL url(String text) {
+        try {
+            URL url = URI.create(text).toURL();
+            boolean isLocal = Set.of("", "localhost", "127.0.0.1", "[::1]").contains(url.getHost());
+            if (!url.getProtocol().equals("https")
+                    && !(isLocal && url.getProtocol().matches("http|file"))) {
+                throw new IllegalArgumentException("keys from another machine need TLS");
+            }
+            return url;
+        } catch (MalformedURLException wrong) {
+            throw new IllegalArgumentException(wrong.getMessage(), wrong);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.lograft.broker.app.listeners;
+
+import io.lograft.broker.budget.ConnectionLimitTracker.Counts;
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.budget.ResourceLimitKind;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.transport.ConnectionAdmission;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/**
+ * Registers the metrics of the broker's resource limits: usage and limit of connections, producer states and group
+ * state, and the number of refusals by each limit.
+ */
+public final class ResourceLimitMetrics {
+    private static final Map<String, ToIntFunction<Counts>> KINDS = Map.of(
+            "client", Counts::clients, "broker", Counts::brokers, "new", Counts::unauthenticated, "http", Counts::http);
+
+    private ResourceLimitMetrics() {}
+
+    public static void register(
+            MicrometerMetrics metrics,
+            ConnectionAdmission admission,
+            ProducerStateBudget producers,
+            GroupCoordinatorMemoryBudget groups) {
+        KINDS.forEach((kind, count) ->
+                metrics.register(Metric.CONNECTIONS, kind, () -> count.applyAsInt(admission.counts())));
+        metrics.register(Metric.CONNECTIONS_LIMIT, () -> admission.limits().clientsMax());
+        metrics.register(Metric.PRODUCER_STATES, producers::states);
+        metrics.register(Metric.PRODUCER_STATES_LIMIT, producers::statesMax);
+        metrics.register(Metric.GROUP_STATE_BYTES, groups::bytes);
+        metrics.register(Metric.GROUP_STATE_LIMIT, groups::bytesMax);
+        for (ResourceLimitKind limit : ResourceLimitKind.values()) {
+            metrics.register(
+                    Metric.LIMIT_REFUSALS,
+                    limit.label(),
+                    () -> admission.budgets().refusals().of(limit)
+                            + producers.refusals().of(limit)
+                            + groups.refusals().of(limit));
+        }
+    }
+}

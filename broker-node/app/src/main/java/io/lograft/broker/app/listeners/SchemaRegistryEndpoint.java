@@ -1,0 +1,66 @@
+package io.lograft.broker.app.listeners;
+
+import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.config.SchemaRegistryConfig;
+import io.lograft.broker.app.security.SecurityWiring;
+import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.HttpRouter;
+import io.lograft.broker.schema.rest.SchemaRegistryRestHandler;
+import io.lograft.broker.transport.ConnectionAdmission;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port of the schema registry's REST API, with the same TLS as the HTTP port. Opened and closed once. */
+public final class SchemaRegistryEndpoint implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaRegistryEndpoint.class);
+
+    private final SchemaRegistryConfig config;
+    private final SecurityWiring security;
+    private final Executor threads;
+    private HttpPort port;
+
+    public SchemaRegistryEndpoint(SchemaRegistryConfig config, SecurityWiring security, Consumer<Throwable> fatal) {
+        this.config = config;
+        this.security = security;
+        this.threads = new ThreadPerTask("registry", fatal);
+    }
+
+    /** Fails only for a port that the configuration requires. */
+    public void open(SchemaRegistryRestHandler front) throws PortTakenException {
+        if (config.listener().isEmpty()) {
+            return;
+        }
+        HostPort listener = config.listener().get();
+        HttpRouter routes =
+                new HttpRouter().otherwise(front).takingBodiesUpTo(SchemaRegistryRestHandler.BODY_BYTES_MAX);
+        try {
+            port = new HttpPort(
+                    security.transport(),
+                    security.tls(),
+                    GrpcAndHttpListeners.address(listener),
+                    routes,
+                    threads,
+                    ConnectionAdmission::acceptRegistry);
+            LOG.info("the schema registry listens at {}", new HostPort(listener.host(), port.number()));
+        } catch (IOException taken) {
+            if (config.isRequired()) {
+                throw new PortTakenException("registry", listener, taken);
+            }
+            LOG.warn(
+                    "the schema registry has no REST API here, because another program uses port {}; choose another"
+                            + " port in listeners",
+                    listener.port());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (port != null) {
+            port.close();
+        }
+    }
+}

@@ -1,0 +1,296 @@
+package io.lograft.broker.app.member;
+
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.BrokerSessionConfig;
+import io.lograft.broker.cluster.IsrProposalSender;
+import io.lograft.broker.cluster.LiveBrokerNotifier;
+import io.lograft.broker.cluster.ReplicaDefaults;
+import io.lograft.broker.cluster.ReplicaMetadataPublisher;
+import io.lograft.broker.cluster.session.BrokerSessionEffect;
+import io.lograft.broker.cluster.session.BrokerSessionEvent;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ClusterAgreedClock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.host.DirectoryMoveScheduler;
+import io.lograft.broker.host.DirectoryReplicaHost;
+import io.lograft.broker.host.HostedReplicas;
+import io.lograft.broker.host.LockedLogDirectories;
+import io.lograft.broker.host.LockedLogDirectory;
+import io.lograft.broker.host.LogDirectoryRegistry;
+import io.lograft.broker.host.ScrubService;
+import io.lograft.broker.host.life.ReplicaLifecycleEffect;
+import io.lograft.broker.host.life.ReplicaLifecycleEvent;
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.log.config.JournalConfig;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
+import io.lograft.broker.replica.runtime.JournalDriver;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.ReplicaControllerPort;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
+import io.lograft.broker.replica.runtime.RetentionSchedule;
+import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.broker.transport.Dialer;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.broker.vitals.BrokerHealthSampler;
+import io.lograft.broker.vitals.PeerReachabilityMonitor;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.ratis.VoterSet;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.ReplicateRequest;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Creates and connects the parts of a broker that replicate partitions: the controller session, log directories,
+ * replicas and replication streams. It has no listeners. Threads, clocks, disks and the network are all injected, so
+ * the simulator runs this same class. Thread-safe.
+ */
+public final class BrokerReplicationStack {
+
+    /** The part of the broker's configuration that replication needs. */
+    public record Settings(
+            BrokerSessionConfig session,
+            ReplicaDefaults defaults,
+            ReplicaSettings replica,
+            int partitionLoops,
+            JournalConfig journal,
+            Maintenance maintenance) {}
+
+    /** The intervals and limits of background work on logs. */
+    public record Maintenance(
+            int recoveryThreads,
+            long checkpointMs,
+            long retentionCheckMs,
+            long moveBytesPerSecond,
+            ScrubConfig scrub) {}
+
+    /**
+     * The injected threads, clock, network, disks and callbacks.
+     *
+     * @param voters receives the voters of the metadata quorum, and those whose log has stalled
+     * @param fatal called when the broker cannot continue; expected to end the process
+     */
+    public record Environment(
+            ThreadSource threads,
+            Clock clock,
+            Dialer dialer,
+            LockedLogDirectories storages,
+            BrokerMetrics metrics,
+            BiConsumer<VoterSet, Set<BrokerId>> voters,
+            Consumer<Throwable> fatal) {}
+
+    /** An {@link StateMachineInterceptor} for each kind of state machine. */
+    public record Interceptors(
+            StateMachineInterceptor<BrokerSessionEvent, BrokerSessionEffect> session,
+            Function<TopicPartition, StateMachineInterceptor<ReplicaLifecycleEvent, ReplicaLifecycleEffect>> lifecycles,
+            Function<DirectoryId, DirectoryReplicaHost.CoreFactory> replicas) {
+        public static final Interceptors NONE = new Interceptors(
+                StateMachineInterceptor.none(),
+                name -> StateMachineInterceptor.none(),
+                directory -> DirectoryReplicaHost.CoreFactory.PLAIN);
+    }
+
+    private final Settings settings;
+    private final ClusterAgreedClock clocks;
+    private final EventLoop loop;
+    private final BrokerReadiness readiness;
+    private final BrokerSession session;
+    private final PartitionRegistry registry = new PartitionRegistry();
+    private final TransactionCoordinatorPort coordinatorPort = new TransactionCoordinatorPort();
+    private final PeerChannels peers;
+    private final LeaderConnections leaders;
+    private final ReplicationServer followers;
+    private final LogDirectoryRegistry hosts;
+    private final HostedReplicas replicas;
+    private final DirectoryMoveScheduler moves;
+    private final ScrubService scrubs;
+    private final BrokerStartup startup;
+    private final PeerReachabilityMonitor links;
+    private final BrokerHealthSampler vitals;
+
+    /** Joins the parts; nothing is recovered or sent before {@link #start}. */
+    public BrokerReplicationStack(Settings settings, Environment environment, Interceptors interceptors) {
+        this.settings = settings;
+        BrokerId self = settings.session().broker();
+        clocks = new ClusterAgreedClock(environment.clock());
+        loop = environment.threads().loop("metadata", environment.clock());
+        readiness = new BrokerReadiness(self);
+        BrokerSessionEventDispatcher relay =
+                new BrokerSessionEventDispatcher(readiness, clocks, environment.voters(), environment.fatal());
+        session = new BrokerSession(
+                settings.session(), loop, environment.dialer().forHeartbeats(), relay, interceptors.session());
+        readiness.verdictsFrom(() -> session.image().broker(self));
+        readiness.laggingFrom(() -> RollingRestartChecker.describeLaggingReplicas(session.image(), self));
+        readiness.addStopBlocker(() -> RollingRestartChecker.stopBlockedReason(session.image(), self));
+        peers = new PeerChannels(
+                environment.dialer(),
+                () -> session.image().clusterId(),
+                new MetadataImageLookup(session::image)::address);
+        leaders = new LeaderConnections(loop, peers, registry, this::hello);
+        session.addListener(new LiveBrokerNotifier(self, leaders::keepOpen));
+        followers = new ReplicationServer(session::clusterId, registry);
+        hosts = new LogDirectoryRegistry(loop, environment.storages(), environment.fatal());
+        replicas = new HostedReplicas(session, loop, hosts, interceptors.lifecycles());
+        moves = new DirectoryMoveScheduler(
+                session,
+                loop,
+                hosts,
+                replicas,
+                environment.threads().workers("move", 1),
+                settings.maintenance().moveBytesPerSecond());
+        EventLoopGroup loops = environment.threads().networkLoops("partition", settings.partitionLoops(), clocks);
+        addDirectories(environment, loops, interceptors);
+        links = new PeerReachabilityMonitor(
+                loop,
+                new PeerChannels(
+                        environment.dialer().forHeartbeats(),
+                        () -> session.image().clusterId(),
+                        new MetadataImageLookup(session::image)::address));
+        session.addListener(new LiveBrokerNotifier(self, links::watch));
+        vitals = new BrokerHealthSampler(loop, environment.storages(), loops.all(), links);
+        session.reportVitalsFrom(vitals::sample);
+
+        scrubs = new ScrubService(
+                new ScrubService.Context(session, loop, hosts, peers),
+                environment.threads(),
+                settings.maintenance().scrub());
+        followers.verifyBy(scrubs::verify);
+        replicas.repairBy(scrubs::offer);
+        ReplicaMetadataPublisher feed = new ReplicaMetadataPublisher(self, replicas, settings.defaults());
+        startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
+        relay.attach(startup);
+    }
+
+    private void addDirectories(Environment environment, EventLoopGroup loops, Interceptors interceptors) {
+        ThreadSource threads = environment.threads();
+
+        ReplicaControllerPort proposals =
+                new IsrProposalSender(settings.session().broker(), session);
+        DirectoryReplicaHost.Settings ofHosts = new DirectoryReplicaHost.Settings(
+                settings.replica(),
+                settings.maintenance().recoveryThreads(),
+                new RetentionSchedule(settings.maintenance().retentionCheckMs(), clocks::isTrusted),
+                new JournalDriver.Settings(
+                        settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
+        for (LockedLogDirectory storage : environment.storages().opened()) {
+            DiskBudget diskBudget = new DiskBudget();
+            ReplicaDependencies dependencies = new ReplicaDependencies(
+                    followers,
+                    leaders,
+                    proposals,
+                    DiskThreads.start(threads, environment.storages().opened().size()),
+                    replicas.failuresOf(storage.directoryId()),
+                    diskBudget,
+                    environment.metrics(),
+                    coordinatorPort);
+            DirectoryReplicaHost.Setup setup = new DirectoryReplicaHost.Setup(
+                    loops, threads, ofHosts, interceptors.replicas().apply(storage.directoryId()));
+            hosts.add(new LogDirectoryRegistry.Host(
+                    storage, new DirectoryReplicaHost(storage.directory(), setup, registry, dependencies), diskBudget));
+        }
+    }
+
+    private ReplicateRequest.Hello hello() {
+        return ReplicateRequest.Hello.newBuilder()
+                .setClusterId(session.clusterId())
+                .setBrokerId(settings.session().broker().value())
+                .setBrokerEpoch(session.brokerEpoch())
+                .build();
+    }
+
+    /** Recovers the logs, registers with the controller, and requests unfencing. */
+    public void start() {
+        start(CompletableFuture.completedFuture(null));
+    }
+
+    /** Recovers the logs and registers, but requests unfencing only once {@code mayJoin} completes. */
+    public void start(CompletableFuture<Void> mayJoin) {
+        vitals.start();
+        startup.begin(settings.defaults().log(), mayJoin);
+        loop.scheduleEvery(settings.maintenance().checkpointMs(), hosts::checkpoint);
+        scrubs.start();
+    }
+
+    /** Ends moves and replication, and closes the logs; to be called after {@link BrokerSession#drain}. */
+    public CompletableFuture<Void> stopCleanly() {
+        scrubs.stop();
+        moves.close();
+        leaders.close();
+        return replicas.stopCleanly();
+    }
+
+    /** The metadata loop. */
+    public EventLoop loop() {
+        return loop;
+    }
+
+    public BrokerReadiness readiness() {
+        return readiness;
+    }
+
+    public ClusterAgreedClock clocks() {
+        return clocks;
+    }
+
+    public BrokerSession session() {
+        return session;
+    }
+
+    public PartitionRegistry registry() {
+        return registry;
+    }
+
+    /** Returns the interface through which local partitions call transaction coordinators. */
+    public TransactionCoordinatorPort coordinatorPort() {
+        return coordinatorPort;
+    }
+
+    public PeerChannels peers() {
+        return peers;
+    }
+
+    public LeaderConnections leaders() {
+        return leaders;
+    }
+
+    public ReplicationServer followers() {
+        return followers;
+    }
+
+    public LogDirectoryRegistry hosts() {
+        return hosts;
+    }
+
+    public HostedReplicas replicas() {
+        return replicas;
+    }
+
+    public DirectoryMoveScheduler moves() {
+        return moves;
+    }
+
+    public PeerReachabilityMonitor links() {
+        return links;
+    }
+
+    public BrokerHealthSampler vitals() {
+        return vitals;
+    }
+
+    public ScrubService scrubs() {
+        return scrubs;
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.broker.app.process;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryManagerMXBean;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Derives the sizes of the broker's thread pools from its cores and heap.
+ *
+ * @param threadsPerPool the configured size, which overrides the derived one
+ */
+public record ThreadPoolSizing(int cores, long heapBytesMax, Optional<Integer> threadsPerPool) {
+    /** Each thread keeps buffers that no budget counts. bin/jvm-options has the same rule for the JVM's own threads. */
+    private static final long HEAP_BYTES_PER_THREAD = 64 << 20;
+
+    public static ThreadPoolSizing ofThisProcess(Optional<Integer> threadsPerPool) {
+        Runtime runtime = Runtime.getRuntime();
+        return new ThreadPoolSizing(runtime.availableProcessors(), runtime.maxMemory(), threadsPerPool);
+    }
+
+    /** Returns the number of threads in each of the fetch, group and codec pools. */
+    public int loops() {
+        return threadsPerPool.orElse(
+                Math.clamp(Math.ceilDiv(heapBytesMax, HEAP_BYTES_PER_THREAD), 2, Math.max(2, cores)));
+    }
+
+    /**
+     * Returns the number of network threads, which also run the partition loops. One core is left for fsyncs and
+     * fetches, because another thread would only reduce batching.
+     */
+    public int writeLoops() {
+        return loops() - 1;
+    }
+
+    /** The line for the broker's log. */
+    public String describe() {
+        return describeMachine() + "; threads for the network and its partitions: " + writeLoops()
+                + ", for fetches, groups and codecs: " + loops() + " each";
+    }
+
+    String describeMachine() {
+        String collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .map(MemoryManagerMXBean::getName)
+                .collect(Collectors.joining(", "));
+        return "cores: " + cores + "; heap: up to " + (heapBytesMax >> 20) + " MiB, collected by " + collectors;
+    }
+}

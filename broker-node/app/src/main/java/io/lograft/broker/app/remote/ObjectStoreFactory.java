@@ -1,0 +1,49 @@
+package io.lograft.broker.app.remote;
+
+import io.lograft.broker.app.config.RemoteStorageConfig;
+import io.lograft.broker.remote.s3.S3Store;
+import io.lograft.broker.remote.store.DirectoryObjectStore;
+import io.lograft.broker.remote.store.DirectoryStoreMountCheck;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.S3ConnectionSettings;
+import io.lograft.broker.remote.store.UnconfiguredObjectStore;
+import io.lograft.model.BrokerId;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Opens the object store (S3 or a directory) that {@code remote.storage.url} names. It sends no request, so a broker
+ * can start while its store is down.
+ */
+public final class ObjectStoreFactory {
+    private static final String DIRECTORY = "file://";
+
+    private ObjectStoreFactory() {}
+
+    /** Opens the configured store for a tool that runs while the broker is stopped. */
+    public static ObjectStore open(BrokerId self, RemoteStorageConfig config) {
+        return open(self, config, DirectoryStoreMountCheck.NONE);
+    }
+
+    static ObjectStore open(BrokerId self, RemoteStorageConfig config, DirectoryStoreMountCheck mount) {
+        if (config.url().isEmpty()) {
+            return new UnconfiguredObjectStore("broker " + self + " has no remote.storage.url");
+        }
+        return open(config.url().get(), config.s3(), mount);
+    }
+
+    /** The store at any URL, which the caller closes. If the URL or the access is wrong, each call says so. */
+    public static ObjectStore open(String url, S3ConnectionSettings access) {
+        return open(url, access, DirectoryStoreMountCheck.NONE);
+    }
+
+    private static ObjectStore open(String url, S3ConnectionSettings access, DirectoryStoreMountCheck mount) {
+        Optional<String> fault = access.faultWith(url);
+        if (fault.isPresent()) {
+            return new UnconfiguredObjectStore(fault.get());
+        }
+        return url.startsWith(S3ConnectionSettings.SCHEME)
+                ? S3Store.open(url, access)
+                : new DirectoryObjectStore(Path.of(url.substring(DIRECTORY.length())), mount);
+    }
+}

@@ -1,0 +1,53 @@
+package io.lograft.broker.app.remote;
+
+import io.lograft.broker.api.remote.RemoteStorageServiceApi;
+import io.lograft.broker.api.remote.RemoteStorageStatusCollector;
+import io.lograft.broker.app.config.RemoteStorageConfig;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.inspect.BucketVerifier;
+import io.lograft.broker.remote.inspect.BucketVerifierMetadataView;
+import io.lograft.broker.remote.inspect.ObjectStoreProbe;
+import io.lograft.broker.remote.inspect.RemoteStorageStatusReporter;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.LocalReplicaDescriber;
+import java.util.function.Consumer;
+
+/**
+ * Creates the gRPC service with which operators describe, probe and verify remote storage. The service has its own
+ * threads, so it delays no upload or read.
+ */
+public record RemoteStorageAdminWiring(
+        RemoteStorage remote, RemoteStorageConfig config, BrokerReplicationStack member, ThreadSource threads) {
+    private static final int PROBE_THREADS = 4;
+    private static final int VERIFICATION_THREADS = 16;
+
+    public RemoteStorageServiceApi service(
+            ClusterState state,
+            LocalReplicaDescriber replicas,
+            ClusterBackupRuntime backups,
+            Consumer<Throwable> fatal) {
+        String url = config.url().orElse("");
+        Clock clock = member.clocks();
+        RemoteStorageStatusReporter facts = new RemoteStorageStatusReporter(
+                state.self(),
+                url,
+                remote.store(),
+                remote.logs(),
+                backups,
+                replicas,
+                config.deleteDelay().toMillis());
+        return new RemoteStorageServiceApi(
+                new RemoteStorageStatusCollector(
+                        state, facts, member.peers(), threads.workers("storage-status", 1), clock::wallMs),
+                new ObjectStoreProbe(
+                        state.self(), url, remote.unguardedCallsOn(threads.workers("probe", PROBE_THREADS)), clock),
+                new BucketVerifier(
+                        remote.unguardedCallsOn(threads.workers("verify", VERIFICATION_THREADS)),
+                        new BucketVerifierMetadataView(state::image, member.session()::barrier),
+                        clock::nowMs),
+                fatal);
+    }
+}

@@ -1,0 +1,349 @@
+package io.lograft.broker.app.security;
+
+import io.grpc.BindableService;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.AuditLogger;
+import io.lograft.broker.access.AuditSink;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.PlaintextBrokerAllowList;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CredentialAuthenticator;
+import io.lograft.broker.access.login.JwtAuthenticator;
+import io.lograft.broker.access.login.UserCertificateExpiryTracker;
+import io.lograft.broker.api.access.GrpcAuthInterceptor;
+import io.lograft.broker.api.access.SecurityServiceApi;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.SecurityConfig;
+import io.lograft.broker.app.disk.BrokerDirectoryLayout;
+import io.lograft.broker.app.process.OpenFileLimit;
+import io.lograft.broker.budget.BrokerResourcePools;
+import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.concurrent.BlockingTaskPool;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.http.HttpAuthenticator;
+import io.lograft.broker.http.HttpResponseMemoryLimiter;
+import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.LeaderReadinessGate;
+import io.lograft.broker.transport.BrokerTls;
+import io.lograft.broker.transport.ConnectionAdmission;
+import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.client.Credentials;
+import io.lograft.client.tls.LiveKeys;
+import io.lograft.client.tls.LiveTrust;
+import io.lograft.client.tls.PublicFiles;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.QuorumConfig;
+import io.lograft.metadata.ratis.VoterTls;
+import io.lograft.proto.v1.BrokerProtection;
+import io.lograft.wire.CallHeaders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and connects a broker's TLS, authentication, authorization, quotas and audit log. A broker without security
+ * has one too, for its quotas.
+ */
+public final class SecurityWiring implements AutoCloseable {
+    private static final long TICK_MS = 1_000;
+    private static final int LOOP_TASKS_MAX = 20_000;
+    /** Limits per-user metrics, because each series stays until the broker restarts. */
+    private static final int METERED_USERS_MAX = 200;
+
+    private final BrokerConfig config;
+    private final SecurityMode mode;
+    private final Optional<Path> directory;
+    private final Optional<BrokerCertificates> certificates;
+    private final Optional<AuditOutput> auditOutput;
+    private final BrokerAuthorizer authorizer;
+    private final EventLoop loop;
+    private final BlockingTaskPool passwordWorker;
+    private final BlockingTaskPool tokenWorker;
+    private final BlockingTaskPool fileWorker;
+    private final CredentialAuthenticator credentialAuth;
+    private final SaslWiring sasl;
+    private final Optional<BrokerTls> tls;
+    private final GrpcTransport transport;
+    private final HttpAuthenticator authenticator;
+    private final SecurityStatusPoller survey;
+    private final Set<String> meteredUsers = new HashSet<>();
+    private final PlaintextBrokerAllowList plaintextPeers = new PlaintextBrokerAllowList(Clock.SYSTEM);
+
+    /** Reads the certificates; the image is not asked for before {@link #start}. */
+    public SecurityWiring(
+            BrokerConfig config, Supplier<ClusterImage> image, int networkThreads, Consumer<Throwable> fatal)
+            throws IOException, ConfigException {
+        this.config = config;
+        SecurityConfig security = config.security();
+        mode = security.mode();
+        // On one machine all brokers may be given the directory of "security init" itself.
+        directory = security.directory()
+                .map(named -> Optional.of(named.resolve("broker-" + config.brokerId()))
+                        .filter(Files::isDirectory)
+                        .orElse(named));
+        certificates = directory.isPresent() ? Optional.of(read(directory.get(), config, image)) : Optional.empty();
+        auditOutput = directory.isPresent()
+                ? Optional.of(new AuditOutput(new BrokerDirectoryLayout(config).auditFile()))
+                : Optional.empty();
+        authorizer = new BrokerAuthorizer(
+                mode,
+                security.superUsers(),
+                image,
+                auditOutput.map(AuditSink.class::cast).orElse(line -> {}),
+                Clock.SYSTEM);
+        loop = new EventLoop("security", Clock.SYSTEM, LOOP_TASKS_MAX, fatal);
+        passwordWorker = new BlockingTaskPool("passwords", 1, fatal);
+        tokenWorker = new BlockingTaskPool("tokens", 1, fatal);
+        fileWorker = new BlockingTaskPool("certificates", 1, fatal);
+        ConnectionConfig connections = config.network().connections();
+        credentialAuth = new CredentialAuthenticator(
+                authorizer,
+                security.tokens().isPresent()
+                        ? Optional.of(new JwtAuthenticator(security.tokens().get()))
+                        : Optional.empty(),
+                passwordWorker,
+                tokenWorker,
+                CompletableFuture.delayedExecutor(
+                        connections.failedAuthenticationDelay().toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+        sasl = new SaslWiring(config, credentialAuth, passwordWorker);
+        tls = certificates.isPresent()
+                ? Optional.of(new BrokerTls(certificates.get(), credentialAuth, security.tls()))
+                : Optional.empty();
+        ConnectionAdmission admission = new ConnectionAdmission(
+                connections,
+                OpenFileLimit.connectionLimits(
+                        config.storage().openFilesMax(), connections.clientsMax(), networkThreads),
+                BrokerResourcePools.ofThisProcess(),
+                authorizer.isEnforcing() ? Optional.of(ConnectionAdmission.AUTHENTICATION_TIMEOUT) : Optional.empty());
+        transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
+        authenticator = new HttpAuthenticator(config.brokerId(), credentialAuth, certificates);
+        survey = new SecurityStatusPoller(config, image, transport);
+    }
+
+    private static BrokerCertificates read(Path directory, BrokerConfig config, Supplier<ClusterImage> image)
+            throws ConfigException {
+        try {
+            BrokerCertificates read = new BrokerCertificates(
+                    new TlsFiles(directory, BrokerCertificates.requirementsFor(config.brokerId())),
+                    new PublicFiles(directory),
+                    config.security().subjectNames(),
+                    image,
+                    Clock.SYSTEM);
+            String algorithm = read.content().own().orElseThrow().key().getAlgorithm();
+            if (!config.security().tls().fits(algorithm)) {
+                throw new ConfigException(
+                        "ssl.cipher.suites has no suite that fits ssl.enabled.protocols and this broker's " + algorithm
+                                + " key");
+            }
+            read.adviceOnNames()
+                    .ifPresent(advice ->
+                            LoggerFactory.getLogger(SecurityWiring.class).warn("{}", advice));
+            return read;
+        } catch (IOException unusable) {
+            throw new ConfigException("security.dir cannot be used: " + unusable.getMessage());
+        }
+    }
+
+    public void start(BrokerMetrics metrics) {
+        AuditLogger audit = authorizer.audit();
+        metrics.register(Metric.FAILED_LOGINS, () -> audit.count(AuditLogger.Event.LOGIN_FAILED));
+        metrics.register(Metric.DENIALS, () -> audit.count(AuditLogger.Event.DENIED));
+        metrics.register(Metric.THROTTLED_TIME, authorizer::throttledSeconds);
+        metrics.register(
+                Metric.RELOAD_FAILURES,
+                () -> certificates.map(BrokerCertificates::reloadFailures).orElse(0.0));
+        metrics.register(Metric.CERTIFICATE_LIFE, () -> secondsUntil(certificates.map(BrokerCertificates::expiry)));
+        loop.execute(() -> tick(metrics));
+        loop.scheduleEvery(TICK_MS, () -> tick(metrics));
+    }
+
+    private void tick(BrokerMetrics metrics) {
+        authorizer.tick();
+        auditOutput.ifPresent(AuditOutput::retry);
+        sasl.tick(metrics, fileWorker);
+        certificates.ifPresent(own -> fileWorker.execute(own::tick));
+        certificates.ifPresent(own -> meter(own.users(), metrics));
+        if (mode == SecurityMode.REQUIRED && plaintextPeers.shouldPoll()) {
+            survey.pollEach()
+                    .forEach(pending -> pending.thenAccept(response -> response.ifPresent(peer -> plaintextPeers.record(
+                            peer.getBrokerId(), peer.getMode().equals(SecurityMode.OPTIONAL.word())))));
+        }
+    }
+
+    private void meter(UserCertificateExpiryTracker users, BrokerMetrics metrics) {
+        for (String user : users.names()) {
+            if (meteredUsers.size() < METERED_USERS_MAX && meteredUsers.add(user)) {
+                metrics.register(Metric.USER_CERTIFICATE_LIFE, user, () -> secondsUntil(users.expiryOf(user)));
+            }
+        }
+    }
+
+    private static double secondsUntil(Optional<Instant> expiry) {
+        return expiry.map(time -> (time.toEpochMilli() - Clock.SYSTEM.wallMs()) / 1_000.0)
+                .orElse(Double.POSITIVE_INFINITY);
+    }
+
+    /** Returns the gRPC transport, which the caller must close. */
+    public GrpcTransport transport() {
+        return transport;
+    }
+
+    public BrokerAuthorizer authorizer() {
+        return authorizer;
+    }
+
+    public Optional<BrokerTls> tls() {
+        return tls;
+    }
+
+    public GrpcAuthInterceptor newGate(LeaderReadinessGate leaderWaits) {
+        return new GrpcAuthInterceptor(
+                credentialAuth,
+                certificates,
+                transport.proxiedAddresses(),
+                broker -> mode != SecurityMode.REQUIRED || plaintextPeers.admits(broker),
+                leaderWaits,
+                loop);
+    }
+
+    public HttpResponseMemoryLimiter unreadResponses() {
+        return new HttpResponseMemoryLimiter(transport.admission().budgets());
+    }
+
+    public HttpAuthenticator httpAuthenticator() {
+        return authenticator;
+    }
+
+    public BindableService service(CommandSubmitter controller) {
+        return new SecurityServiceApi(authorizer, new AccessChangeService(controller), survey::pollAll);
+    }
+
+    /** Why the metadata version must not be raised yet, by the first broker that knows a reason. */
+    public CompletableFuture<Optional<String>> upgradeBlockedReason() {
+        return survey.pollAll()
+                .thenApply(brokers -> brokers.stream()
+                        .filter(broker -> !broker.getUpgradeObstacle().isEmpty())
+                        .map(broker -> "at broker " + broker.getBrokerId() + ", " + broker.getUpgradeObstacle())
+                        .findFirst());
+    }
+
+    public KafkaChannelInitializer kafkaConnections(long requestBytes) {
+        return new KafkaChannelInitializer(requestBytes, sasl.mechanisms(), tls);
+    }
+
+    /** Returns the credentials with which internal SDK clients authenticate as this broker. */
+    public Credentials credentials() {
+        return mode == SecurityMode.REQUIRED
+                ? Credentials.of(directory.orElseThrow())
+                : Credentials.none()
+                        .withHeader(
+                                CallHeaders.PLAINTEXT_BROKER.name(),
+                                config.brokerId().toString());
+    }
+
+    /** Returns true if the principal may read the topic. Used for the pattern subscriptions of groups. */
+    public boolean mayRead(String reader, String topic) {
+        return authorizer.may(CallerIdentity.parse(reader), Operation.READ, Resource.topic(topic));
+    }
+
+    public QuorumConfig withVoterTls(QuorumConfig quorum) {
+        return certificates
+                .map(own -> quorum.securedBy(new Voters(
+                        own,
+                        mode == SecurityMode.REQUIRED,
+                        plaintextPeers,
+                        config.security().tls().versions(),
+                        config.security().tls().suites())))
+                .orElse(quorum);
+    }
+
+    private record Voters(
+            BrokerCertificates certificates,
+            boolean dialsTls,
+            PlaintextBrokerAllowList peers,
+            List<String> versions,
+            List<String> suites)
+            implements VoterTls {
+        @Override
+        public KeyManager keyManager() {
+            return new LiveKeys(certificates::content);
+        }
+
+        @Override
+        public TrustManager trustManager() {
+            return new LiveTrust(certificates::content);
+        }
+
+        @Override
+        public boolean isBroker(SSLSession session) {
+            return certificates.holder(session).filter(CallerIdentity::isBroker).isPresent();
+        }
+
+        @Override
+        public boolean admitsPlaintext() {
+            return !dialsTls || peers.admitsAny();
+        }
+    }
+
+    /** A note for operators; empty where all is well. */
+    public String note() {
+        return joined(
+                certificates.map(BrokerCertificates::note).orElse(""),
+                sasl.note(),
+                mode == SecurityMode.OPTIONAL ? "security.mode=optional keeps the whole cluster open" : "");
+    }
+
+    private static String joined(String... notes) {
+        return Stream.of(notes).filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
+    }
+
+    public BrokerProtection protection() {
+        return BrokerProtection.newBuilder()
+                .setBrokerId(config.brokerId().value())
+                .setMode(mode.word())
+                .setCertificateExpiresMs(
+                        certificates.map(own -> own.expiry().toEpochMilli()).orElse(0L))
+                // The health checks are public, so only this response names users.
+                .setNote(joined(
+                        note(), certificates.map(own -> own.users().note()).orElse("")))
+                .setUpgradeObstacle(certificates
+                        .flatMap(BrokerCertificates::upgradeBlockedReason)
+                        .orElse(""))
+                .addAllAnonymousHosts(authorizer.anonymousHosts())
+                .addAllPlaintextClients(sasl.plaintextClients())
+                .build();
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        survey.close();
+        Stream.of(passwordWorker, tokenWorker, fileWorker).forEach(BlockingTaskPool::close);
+        auditOutput.ifPresent(AuditOutput::close);
+    }
+}

@@ -1,0 +1,237 @@
+package io.lograft.broker.app.services;
+
+import io.grpc.BindableService;
+import io.lograft.broker.api.admin.AdminServiceApi;
+import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
+import io.lograft.broker.api.fetch.FetchSendBufferLimiter;
+import io.lograft.broker.api.fetch.FetchServiceApi;
+import io.lograft.broker.api.fetch.GrpcFetchSession;
+import io.lograft.broker.api.group.GroupServiceApi;
+import io.lograft.broker.api.leadership.FencingHistory;
+import io.lograft.broker.api.leadership.LeadershipOperations;
+import io.lograft.broker.api.leadership.ReassignmentOperations;
+import io.lograft.broker.api.metadata.MetadataServiceApi;
+import io.lograft.broker.api.metadata.MetadataWatches;
+import io.lograft.broker.api.metadata.ReplicaLogStateCollector;
+import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
+import io.lograft.broker.api.produce.ProduceBacklogLimiter;
+import io.lograft.broker.api.produce.ProduceServiceApi;
+import io.lograft.broker.api.queue.QueueRedriveHandler;
+import io.lograft.broker.api.queue.QueueServiceApi;
+import io.lograft.broker.api.queue.QueueSettingsView;
+import io.lograft.broker.api.queue.RedriveOffsetCommitter;
+import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.quorum.QuorumMessages;
+import io.lograft.broker.api.remote.RemoteStorageConfigChecker;
+import io.lograft.broker.api.storage.LogDirectoryServiceApi;
+import io.lograft.broker.api.transaction.TransactionServiceApi;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.member.MetadataImageLookup;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.controller.ControllerNode;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
+import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.PartitionAdminService;
+import io.lograft.broker.service.PropagationAwaitingSubmitter;
+import io.lograft.broker.service.RemoteStorageGuard;
+import io.lograft.broker.service.SettingLimits;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.TimeoutCommandSubmitter;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.TopicDeletionGuard;
+import io.lograft.broker.service.policy.TopicPolicyGuard;
+import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.AwaitMetadataRequest;
+import io.lograft.proto.v1.ControllerServiceGrpc;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Creates the broker's gRPC services from its components. */
+public final class GrpcServiceFactory {
+    /** The broker components on which the services are built. */
+    public record Parts(
+            BrokerConfig config,
+            SettingSources settings,
+            BrokerSession session,
+            ControllerNode controller,
+            PartitionRegistry registry,
+            ReplicationServer followers,
+            Clients clients,
+            LogDirectoryOperations directories) {
+        public ClusterState state() {
+            return SessionBackedClusterState.of(config, session);
+        }
+
+        public MetadataImageLookup facts() {
+            return clients.facts();
+        }
+
+        /**
+         * Returns the submitter that sends clients' metadata changes to the controller, and waits until the live
+         * brokers have applied them.
+         */
+        public PropagationAwaitingSubmitter clientCommands() {
+
+            return new PropagationAwaitingSubmitter(
+                    session::submit,
+                    session.requestTimeoutMs(),
+                    config.brokerId(),
+                    session::image,
+                    (broker, index, timeoutMs) -> peers().call(
+                                    broker,
+                                    ControllerServiceGrpc.getAwaitMetadataMethod(),
+                                    AwaitMetadataRequest.newBuilder()
+                                            .setIndex(index)
+                                            .build(),
+                                    timeoutMs));
+        }
+
+        /**
+         * Returns the submitter for topic changes, which also checks that deletion is enabled and remote storage is
+         * configured.
+         */
+        public CommandSubmitter topicCommands() {
+            CommandSubmitter deleting = new TopicDeletionGuard(
+                    clientCommands(),
+                    session::image,
+                    config.brokerId(),
+                    config.operations().deletesTopics());
+            return new RemoteStorageGuard(deleting, this::brokersWithoutStore);
+        }
+
+        /** Returns the submitter for a batch of topic changes whose request has its own timeout. */
+        public TimeoutCommandSubmitter timedTopicCommands() {
+            return (command, timeoutMs) -> new RemoteStorageGuard(
+                            checked -> clientCommands().submit(checked, timeoutMs), this::brokersWithoutStore)
+                    .submit(command);
+        }
+
+        public TopicAdminService topicChanges() {
+            return new TopicAdminService(
+                    topicCommands(),
+                    config.topics(),
+                    session::image,
+                    config.remote().newTopicSettings(),
+                    SettingLimits.OnExcess.of(settings),
+                    policies());
+        }
+
+        public PartitionAdminService partitionChanges() {
+            return new PartitionAdminService(state(), clientCommands(), policies());
+        }
+
+        public QuorumReader quorumReader() {
+            return new QuorumReader(new LocalQuorumInfo(this), QuorumMessages.leaderCall(peers()));
+        }
+
+        public TopicPolicyGuard policies() {
+            return new TopicPolicyGuard(config.brokerId(), settings::startedWith);
+        }
+
+        public DeadLetterTopicProvisioner deadLetterTopics() {
+            return new DeadLetterTopicProvisioner(session::image, settings, topicChanges());
+        }
+
+        private CompletableFuture<List<BrokerId>> brokersWithoutStore() {
+            return new RemoteStorageConfigChecker(
+                            config.brokerId(), config.remote().url().isPresent(), peers())
+                    .brokersWithoutStore(session.image());
+        }
+
+        public PeerChannels peers() {
+            return clients.peers();
+        }
+
+        public GroupCoordinatorRuntime coordinators() {
+            return clients.coordinating().groups();
+        }
+    }
+
+    /** The components that client requests need besides the partitions. */
+    public record Clients(
+            MetadataImageLookup facts, PeerChannels peers, TransactionCoordinatorRuntime.Local coordinating) {}
+
+    /** The event loops on which the services run. */
+    public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue) {}
+
+    private GrpcServiceFactory() {}
+
+    /** All services but health and reflection. */
+    public static List<BindableService> of(
+            Parts parts,
+            PartitionServices partitions,
+            CoordinatorServices coordinators,
+            Threads threads,
+            BrokerMetrics metrics,
+            List<BindableService> others) {
+        BrokerSession session = parts.session();
+        ClusterState state = parts.state();
+        GrpcListOffsetsHandler offsets =
+                new GrpcListOffsetsHandler(partitions.replicas(), parts.facts(), partitions.offsets());
+        MetadataWatches watches = new MetadataWatches(state, threads.metadata());
+        session.addListener(watches::resendIfAclsChanged);
+        session.addListener((before, now, records) -> watches.changed());
+        FencingHistory fencing = new FencingHistory();
+        session.addListener((before, now, records) ->
+                fencing.changed(before, now, threads.metadata().clock().wallMs()));
+        long heapBytesMax = Runtime.getRuntime().maxMemory();
+        ProduceBacklogLimiter backlog =
+                new ProduceBacklogLimiter(partitions.limits().inFlightBytesMax(), heapBytesMax);
+        backlog.startStallChecks(threads.metadata());
+        partitions.reader().buffers().reportTo(metrics);
+        List<BindableService> services = new ArrayList<>(parts.controller().services());
+        services.addAll(List.of(
+                parts.followers(),
+                coordinators.transactionCoordinators().peerService(),
+                coordinators.queues().peerService(),
+                new ProduceServiceApi(
+                        new ProduceServiceApi.Environment(
+                                partitions.intakes(), parts.facts(), partitions.limits(), backlog),
+                        coordinators.producerIds()),
+                new FetchServiceApi(
+                        new GrpcFetchSession.Environment(
+                                partitions.reader(), parts.facts(), metrics, new FetchSendBufferLimiter(heapBytesMax)),
+                        threads.fetch()),
+                new MetadataServiceApi(
+                        state, watches, offsets, new ReplicaLogStateCollector(state.self(), offsets, parts.peers())),
+                new AdminServiceApi(
+                        state,
+                        parts.topicCommands(),
+                        parts.topicChanges(),
+                        new QuorumAdmin(
+                                parts.quorumReader(),
+                                new VoterIdentityClient(state, parts.peers()),
+                                session::changeVoters),
+                        new LeadershipOperations(state, parts.clientCommands(), parts.partitionChanges(), fencing),
+                        new ReassignmentOperations(parts.partitionChanges()),
+                        new GrpcDeleteRecordsHandler(state, partitions.deletions(), parts.peers())),
+                new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()),
+                new TransactionServiceApi(coordinators.transactions(), partitions.replicas(), state, parts.facts()),
+                new QueueServiceApi(
+                        coordinators.shareGroups(),
+                        new QueueSettingsView(state, parts.settings()),
+                        parts.clientCommands(),
+                        new DeadLetterTopicAuthorizer(parts.deadLetterTopics(), coordinators.queues()),
+                        new QueueRedriveHandler(
+                                coordinators.queues(),
+                                () -> session.barrier().thenAccept(index -> {}),
+                                new RedriveOffsetCommitter(coordinators.groups(), parts.peers())),
+                        threads.fetch()),
+                new GroupServiceApi(parts.coordinators(), coordinators.groups(), state, parts.facts())));
+        services.addAll(others);
+        return List.copyOf(services);
+    }
+}

@@ -1,0 +1,87 @@
+package io.lograft.broker.app.services;
+
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.OffsetQuery;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Confirms that this broker still leads a partition. It normally asks the controller, but without one it polls the
+ * partition's other replicas for their leader epoch. A new leader would be one of them, and would know its epoch before
+ * it commits anything. Thread-safe.
+ */
+record ReplicaPollingLeadershipBarrier(FreshMetadataBarrier controller, ClusterState state, PeerEpochLookup peerEpochs)
+        implements FreshMetadataBarrier {
+    /** Fetches the leader epoch that a broker knows for a partition, or -1. */
+    interface PeerEpochLookup {
+        CompletableFuture<Integer> epochAt(BrokerId broker, PartitionId partition);
+    }
+
+    /** Returns a lookup that sends ListOffsets, which a follower rejects with a hint that contains the epoch. */
+    static PeerEpochLookup over(PeerCalls peers) {
+        return (broker, partition) -> {
+            OffsetQuery.Builder query = OffsetQuery.newBuilder()
+                    .setTopicId(WireBytes.topicId(partition.topic()))
+                    .setPartition(partition.partition())
+                    .setCurrentLeaderEpoch(-1)
+                    .setEarliest(true);
+            return peers.callAsBroker(
+                            new LeaderLookupResult.Found(broker),
+                            MetadataServiceGrpc.getListOffsetsMethod(),
+                            ListOffsetsRequest.newBuilder().addQueries(query).build(),
+                            PeerCalls.DEFAULT_TIMEOUT_MS)
+                    .thenApply(response -> response.getAnswers(0).getLeaderHint())
+                    .thenApply(hint -> hint.hasLeader() ? hint.getLeaderEpoch() : -1);
+        };
+    }
+
+    @Override
+    public CompletableFuture<Void> pass() {
+        return controller.pass();
+    }
+
+    @Override
+    public CompletableFuture<Void> pass(PartitionId id) {
+        ClusterImage image = state.image();
+        PartitionImage led = image.partition(id)
+                .filter(partition -> partition.isLedBy(state.self()))
+                .orElse(null);
+        if (led == null || state.controller().isPresent()) {
+            return pass();
+        }
+        List<CompletableFuture<Integer>> epochs = led.replicaIds().stream()
+                .filter(broker -> !broker.equals(state.self()) && mayBecomeLeader(image, led, broker))
+                .map(broker -> peerEpochs.epochAt(broker, id).exceptionally(silent -> -1))
+                .toList();
+        // A controller may appear while a replica is silent, so the first confirmation counts.
+        CompletableFuture<Void> byController = pass();
+        CompletableFuture<Void> passed = Futures.all(epochs)
+                .thenCompose(all -> all.stream().allMatch(epoch -> epoch == led.leaderEpoch())
+                        ? CompletableFuture.completedFuture(null)
+                        : byController);
+        var unused = byController.thenAccept(passed::complete);
+        return passed;
+    }
+
+    /**
+     * Returns true if the replica could have become leader. Any other could join the ISR only by a proposal of this
+     * leader, which considers it fenced.
+     */
+    private static boolean mayBecomeLeader(ClusterImage image, PartitionImage partition, BrokerId broker) {
+        return partition.isr().contains(broker)
+                || partition.eligible().contains(broker)
+                || image.broker(broker).filter(BrokerImage::isLive).isPresent();
+    }
+}

@@ -1,0 +1,65 @@
+package io.lograft.broker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.metadata.command.Mirror;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MirrorClientConfigReaderTest {
+    @TempDir
+    Path root;
+
+    @Test
+    void onlyFilesOfTheDirectoryCanBeNamed() throws IOException {
+        Path directory = Files.createDirectory(root.resolve("mirrors"));
+        Files.writeString(directory.resolve("old.properties"), "security.protocol=SSL\n");
+        Path outside = Files.writeString(root.resolve("other.properties"), "a=b\n");
+        MirrorClientConfigReader files = new MirrorClientConfigReader(Optional.of(directory.toString()));
+
+        assertThat(files.read(source("old.properties"))).containsExactly(Map.entry("security.protocol", "SSL"));
+        assertThat(files.read(source(""))).isEmpty();
+        for (String name : List.of("../other.properties", outside.toString(), "..", "absent")) {
+            assertThatThrownBy(() -> files.read(source(name))).hasMessageContaining("mirror.config.dir");
+        }
+        assertThatThrownBy(() -> new MirrorClientConfigReader(Optional.empty()).read(source("old.properties")))
+                .hasMessageContaining("Set mirror.config.dir");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,false", "UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "ISO-8859-1,false"})
+    void theFileIsReadHoweverItWasSaved(String charset, boolean hasMark) throws IOException {
+        String text = "security.protocol\u00a0= SSL \r\n# J\u00fcrgen\r\n\r\nssl.key.password=gr\u00fcn";
+        Files.writeString(root.resolve("old"), (hasMark ? "\ufeff" : "") + text, Charset.forName(charset));
+
+        assertThat(read("old")).isEqualTo(Map.of("security.protocol", "SSL", "ssl.key.password", "gr\u00fcn"));
+    }
+
+    @Test
+    void aKeyStoreIsFoundBesideTheFile() throws IOException {
+        Files.writeString(root.resolve("old"), "security.protocol=SSL\nssl.keystore.location=service.p12");
+        assertThatThrownBy(() -> read("old")).hasMessageContaining("ssl.keystore.location names no file");
+
+        Path store = Files.write(root.resolve("service.p12"), new byte[] {0x30, (byte) 0x82, 0, 1});
+        assertThat(read("old")).containsEntry("ssl.keystore.location", store.toString());
+        assertThatThrownBy(() -> read("service.p12")).hasMessageContaining("is not text");
+    }
+
+    private Map<String, String> read(String name) {
+        return new MirrorClientConfigReader(Optional.of(root.toString())).read(source(name));
+    }
+
+    private static Mirror.Source source(String file) {
+        return new Mirror.Source("127.0.0.1:1", file, "");
+    }
+}

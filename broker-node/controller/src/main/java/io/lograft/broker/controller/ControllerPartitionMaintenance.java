@@ -1,0 +1,50 @@
+package io.lograft.broker.controller;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.metadata.command.ElectionKind;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.control.MissingReplicaPlanner;
+import io.lograft.model.PartitionId;
+import java.util.List;
+
+/**
+ * Runs the controller's periodic tasks for partitions: electing preferred leaders, and adding missing replicas once
+ * brokers are back. It submits a command only if that would change something. Owned by: controller loop.
+ */
+final class ControllerPartitionMaintenance {
+    private static final long MISSING_REPLICAS_CHECK_MS = 2_000;
+
+    private final ControllerRuntime controller;
+    private final ControllerSettings settings;
+
+    ControllerPartitionMaintenance(ControllerRuntime controller, ControllerSettings settings) {
+        this.controller = controller;
+        this.settings = settings;
+    }
+
+    void start(EventLoop loop) {
+        PreferredLeaderScheduler leaders = new PreferredLeaderScheduler(
+                settings.leaderReturn(), loop.clock().nowMs());
+        loop.scheduleEvery(
+                PreferredLeaderScheduler.STEP_MS,
+                () -> returnLeadership(leaders, loop.clock().nowMs()));
+        loop.scheduleEvery(MISSING_REPLICAS_CHECK_MS, this::addMissingReplicas);
+    }
+
+    private void returnLeadership(PreferredLeaderScheduler leaders, long nowMs) {
+        leaders.observe(controller.image(), nowMs);
+        if (!controller.isController()) {
+            return;
+        }
+        List<PartitionId> partitions = leaders.nextStep(controller.image(), nowMs);
+        if (!partitions.isEmpty()) {
+            controller.submitOrWarn(new MetadataCommand.ElectLeaders(partitions, ElectionKind.PREFERRED));
+        }
+    }
+
+    private void addMissingReplicas() {
+        if (controller.isController() && MissingReplicaPlanner.isDue(controller.image())) {
+            controller.submitOrWarn(new MetadataCommand.AddMissingReplicas());
+        }
+    }
+}

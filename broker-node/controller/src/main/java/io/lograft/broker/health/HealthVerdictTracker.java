@@ -1,0 +1,112 @@
+package io.lograft.broker.health;
+
+import io.lograft.broker.health.BrokerSymptomDetector.Symptom;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.metadata.command.HealthVerdict.Kind;
+import io.lograft.metadata.command.HealthVerdict.Stage;
+import java.util.Optional;
+
+/**
+ * Tracks the symptoms of one log directory, or of a whole broker, over time, and derives its next health verdict.
+ *
+ * <pre>
+ * verdict               when                                  then
+ * none                  a stall, or another symptom for 2 s   EXCLUDED, or ADVISED or WIDESPREAD if nothing may move
+ * ADVISED, WIDESPREAD   something may move                    EXCLUDED
+ *                       no symptom for 2 s                    none
+ * EXCLUDED              no symptom for 2 s                    PROBATION
+ * PROBATION             a stall, or another symptom for 2 s   EXCLUDED
+ *                       no symptom for the probation          none; a relapse gets twice the probation
+ * </pre>
+ *
+ * <p>The verdict itself is in the metadata. A new controller restarts the probation, and does not know earlier
+ * verdicts.
+ */
+final class HealthVerdictTracker {
+    /** Brokers report at different moments, so a comparison counts only once it has held for this long. */
+    private static final long STEADY_MS = 2_000;
+
+    private static final long RELAPSE_MS = 3_600_000;
+    private static final int PROBATION_FACTOR_MAX = 64;
+
+    /**
+     * The inputs that all trackers share in one evaluation round.
+     *
+     * @param stage the stage that a new verdict gets
+     */
+    record Round(Stage stage, long probationMs, long nowMs, long wallMs) {}
+
+    private final DirectoryId directory;
+    private long symptomSeenMs;
+    private long wellSeenMs;
+    private long enforcedSeenMs;
+    private long lastProbationMs;
+
+    HealthVerdictTracker(DirectoryId directory, long nowMs) {
+        this.directory = directory;
+        symptomSeenMs = nowMs;
+        wellSeenMs = nowMs;
+    }
+
+    /** The broker has not reported. That time shows neither that it is sick nor that it is well. */
+    void unobserved(long nowMs) {
+        symptomSeenMs = nowMs;
+        wellSeenMs = nowMs;
+    }
+
+    /** The verdict that should follow the present one. */
+    Optional<HealthVerdict> next(Optional<HealthVerdict> present, Optional<Symptom> symptom, Round round) {
+        present.filter(verdict -> verdict.stage().isEnforced()).ifPresent(verdict -> {
+            enforcedSeenMs = round.nowMs();
+            lastProbationMs = verdict.probationMs();
+        });
+        if (symptom.isEmpty()) {
+            wellSeenMs = round.nowMs();
+            return present.flatMap(verdict -> recovering(verdict, round));
+        }
+        symptomSeenMs = round.nowMs();
+        boolean isCertain = symptom.get().kind().isStall() || round.nowMs() - wellSeenMs >= STEADY_MS;
+        return isCertain ? Optional.of(sick(present, symptom.get(), round)) : present;
+    }
+
+    private Optional<HealthVerdict> recovering(HealthVerdict verdict, Round round) {
+        long wellMs = round.nowMs() - symptomSeenMs;
+        if (wellMs < STEADY_MS) {
+            return Optional.of(verdict);
+        }
+        return staysEnforced(verdict, round) && wellMs < verdict.probationMs()
+                ? Optional.of(verdict.withStage(Stage.PROBATION))
+                : Optional.empty();
+    }
+
+    private HealthVerdict sick(Optional<HealthVerdict> present, Symptom symptom, Round round) {
+        if (present.isEmpty()) {
+            return new HealthVerdict(
+                    directory, symptom.kind(), symptom.detail(), round.stage(), round.wallMs(), probationMs(round));
+        }
+        HealthVerdict verdict = present.get();
+        // The times of a slow disk change with each report, which is not worth a change of the metadata.
+        boolean isStillSlow = verdict.kind() == Kind.SLOW_DISK && symptom.kind() == Kind.SLOW_DISK;
+        return new HealthVerdict(
+                directory,
+                symptom.kind(),
+                isStillSlow ? verdict.detail() : symptom.detail(),
+                staysEnforced(verdict, round) ? Stage.EXCLUDED : round.stage(),
+                verdict.sinceMs(),
+                verdict.probationMs());
+    }
+
+    /**
+     * Returns true if a verdict remains enforced. It does so even when symptoms become widespread, because readmitting
+     * the broker would be a move too.
+     */
+    private static boolean staysEnforced(HealthVerdict verdict, Round round) {
+        return verdict.stage().isEnforced() && round.stage() != Stage.ADVISED;
+    }
+
+    private long probationMs(Round round) {
+        long afterRelapseMs = round.nowMs() - enforcedSeenMs < RELAPSE_MS ? 2 * lastProbationMs : 0;
+        return Math.clamp(afterRelapseMs, round.probationMs(), PROBATION_FACTOR_MAX * round.probationMs());
+    }
+}

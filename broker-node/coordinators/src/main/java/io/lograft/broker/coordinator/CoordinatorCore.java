@@ -1,0 +1,45 @@
+package io.lograft.broker.coordinator;
+
+import java.io.IOException;
+
+/**
+ * A coordinator's state machine together with its record codec, as run by a {@link CoordinatorShard}. The shard replays
+ * every record of the partition, calls {@link #loaded} once, and then passes in requests. It creates a new core
+ * whenever it reloads.
+ *
+ * <p>Owned by: the shard's loop.
+ *
+ * @param <Q> the request type
+ * @param <A> the response type
+ */
+public interface CoordinatorCore<Q, A> {
+    /**
+     * Applies a committed record.
+     *
+     * @throws IOException if no version wrote such bytes
+     */
+    void replay(CoordinatorRecord record) throws IOException;
+
+    void loaded(CoordinatorCallContext<A> turn);
+
+    /** Handles a request. Each request gets one reply, in this call or a later one. */
+    void handle(long requestId, Q request, CoordinatorCallContext<A> turn);
+
+    /** Called when the connection of a pending request closes. The request still needs its reply. */
+    default void abandoned(long requestId, Q request, CoordinatorCallContext<A> turn) {}
+
+    void tick(CoordinatorCallContext<A> turn);
+
+    /** Called when the shard discards this core. */
+    default void dropped() {}
+
+    /** When {@link #tick} is due; Long.MAX_VALUE for never. */
+    long nextDeadlineMs();
+
+    /**
+     * Returns when {@link #tick} is due. A core may save work by considering only what this request could have changed.
+     */
+    default long nextDeadlineMs(Q request) {
+        return nextDeadlineMs();
+    }
+}

@@ -1,0 +1,16 @@
+package io.lograft.broker.coordinator;
+
+import java.util.function.Consumer;
+
+/**
+ * Delivers events other than requests, such as the outcome of an effect, to a {@link CoordinatorCore}. Thread-safe.
+ *
+ * @param <A> the response type
+ */
+public interface CoordinatorInbox<A> {
+    /** Runs the event in a turn of its own on the shard's loop, unless the core has been replaced by then. */
+    void post(Consumer<CoordinatorCallContext<A>> event);
+
+    /** False once the core has been replaced, so that work on its behalf can stop. */
+    boolean isCurrent();
+}

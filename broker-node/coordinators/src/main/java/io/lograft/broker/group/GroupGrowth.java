@@ -1,8 +1,0 @@
-package io.lograft.broker.group;
-
-/** What a request would add to the memory of its coordinator. */
-public enum GroupGrowth {
-    NONE,
-    MEMBER_OR_OFFSET,
-    NEW_GROUP
-}

@@ -1,0 +1,23 @@
+package io.lograft.broker.group.consumer;
+
+import io.lograft.model.PartitionId;
+import java.util.Set;
+
+/**
+ * A consumer group heartbeat whose response is held until the member's epoch or assignment changes, or the wait ends.
+ *
+ * @param response the response as it was when the wait began
+ */
+record LongPollHeartbeat(long requestId, long endsAtMs, Response response) {
+
+    /** The content of a heartbeat response. */
+    record Response(int memberEpoch, Set<PartitionId> assignment) {
+        static Response of(ConsumerGroupMember member) {
+            return new Response(member.state().memberEpoch(), member.assigned());
+        }
+    }
+
+    boolean hasResponseChanged(ConsumerGroupMember member) {
+        return !response.equals(Response.of(member));
+    }
+}

@@ -1,0 +1,134 @@
+package io.lograft.broker.group.runtime;
+
+import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.group.GroupOffsetsSummary;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.GroupShard;
+import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Runs the group coordinator shards of this broker, and routes requests and metadata changes to them. Thread-safe. */
+public final class GroupCoordinatorRuntime implements PartitionRegistry.Watcher {
+    private final CoordinatorRuntime<GroupCoordinatorCore, GroupRequest, GroupReply> runtime;
+    private final Supplier<ClusterImage> image;
+    private final GroupSettings settings;
+    private final GroupShard.GroupFactory factory;
+    private final BiPredicate<String, String> mayRead;
+    private volatile TransactionOutcomeResolver resolver = TransactionOutcomeResolver.NONE;
+
+    /**
+     * Creates the runtime on these loops; {@code image} supplies this broker's latest metadata.
+     *
+     * @param isClockSound false while the wall clock is unreliable, so that nothing may expire
+     * @param mayRead tests whether a principal's pattern subscription may match a topic
+     */
+    public GroupCoordinatorRuntime(
+            EventLoopGroup loops,
+            BooleanSupplier isClockSound,
+            Supplier<ClusterImage> image,
+            GroupSettings settings,
+            GroupShard.GroupFactory factory,
+            BiPredicate<String, String> mayRead,
+            GroupCoordinatorMemoryBudget budget) {
+        this.image = image;
+        this.settings = settings;
+        this.factory = factory;
+        this.mayRead = mayRead;
+        this.runtime = new CoordinatorRuntime<>(
+                GroupCoordinatorCore.KIND,
+                (partition, inbox) -> new GroupCoordinatorCore(newShard(), inbox, this::resolve, budget),
+                loops,
+                isClockSound,
+                image);
+    }
+
+    private GroupShard newShard() {
+        return new GroupShard(
+                settings,
+                factory,
+                new MetadataTopicCatalog(image.get(), image, mayRead),
+                clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
+    }
+
+    /** Connects the coordinators of transactions, which are made later because they send markers to groups. */
+    public void resolveWith(TransactionOutcomeResolver transactions) {
+        resolver = transactions;
+    }
+
+    private void resolve(String groupId, GroupTransaction transaction, Consumer<Boolean> ended) {
+        resolver.resolve(groupId, transaction, ended);
+    }
+
+    public GroupSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public void added(PartitionRuntime partition) {
+        runtime.added(partition);
+    }
+
+    @Override
+    public void removed(PartitionRuntime partition) {
+        runtime.removed(partition);
+    }
+
+    /** Notifies the groups of topics and partitions that were added or removed. Runs on the metadata loop. */
+    public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+        if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
+            TopicCatalog catalog = new MetadataTopicCatalog(now, image, mayRead);
+            runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
+            if (before.topics().stream()
+                    .anyMatch(topic -> now.isCutToUploadsSince(topic.id(), topic.restoredEpoch()))) {
+                // A commit that waits until the topic is restored would count for the new records at its offsets.
+                runtime.refuseEarlyRequests();
+            }
+        }
+    }
+
+    /** As {@link CoordinatorRuntime#handle}. */
+    public CompletableFuture<GroupReply> handle(GroupRequest request, CompletableFuture<Void> gone) {
+        return runtime.handle(request, gone);
+    }
+
+    /** As {@link CoordinatorRuntime#handleAsOfNow}. */
+    public CompletableFuture<GroupReply> handleAsOfNow(GroupRequest request, CompletableFuture<Void> gone) {
+        return runtime.handleAsOfNow(request, gone);
+    }
+
+    /** All groups that are coordinated here, by id. Fails as {@link CoordinatorRuntime#collect} does. */
+    public CompletableFuture<List<GroupOverview>> list() {
+        return runtime.collect(GroupCoordinatorCore::list)
+                .thenApply(groups -> groups.stream()
+                        .sorted(Comparator.comparing(GroupOverview::groupId))
+                        .toList());
+    }
+
+    /** Returns the group offsets of each active shard, for backups. */
+    public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupOffsetsSummary>>> snapshots() {
+        return runtime.snapshots(GroupCoordinatorCore::offsetSummariesForBackup);
+    }
+
+    /** Returns the group offsets for metrics. Skips shards that are loading or busy. */
+    public CompletableFuture<List<GroupOffsetsSummary>> offsetSummaries(long withinMs) {
+        return runtime.sample(GroupCoordinatorCore::offsetSummaries, withinMs);
+    }
+}

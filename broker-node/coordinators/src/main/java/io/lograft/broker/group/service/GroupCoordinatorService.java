@@ -1,0 +1,92 @@
+package io.lograft.broker.group.service;
+
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The entry point to the group coordinator for all client protocols. It finds a group's coordinator, and passes
+ * requests to the local shards. Thread-safe.
+ */
+public final class GroupCoordinatorService {
+    private final GroupCoordinatorRuntime coordinators;
+    private final CoordinatorTopic topic;
+    private final FreshMetadataBarrier barrier;
+
+    public GroupCoordinatorService(
+            GroupCoordinatorRuntime coordinators, CoordinatorTopic topic, FreshMetadataBarrier barrier) {
+        this.coordinators = coordinators;
+        this.topic = topic;
+        this.barrier = barrier;
+    }
+
+    public GroupSettings settings() {
+        return coordinators.settings();
+    }
+
+    /** Finds the coordinator of a group, which need not exist yet. Never completes exceptionally. */
+    public CompletableFuture<LeaderLookupResult> find(String groupId) {
+        if (groupId.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new LeaderLookupResult.Missing(ErrorCode.INVALID_GROUP_ID, "the request names no group"));
+        }
+        return topic.find(groupId);
+    }
+
+    /**
+     * Handles a request for a group that this broker coordinates, or refuses it.
+     *
+     * @param gone completes when the request's connection closes
+     */
+    public CompletableFuture<GroupReply> handle(GroupRequest request, CompletableFuture<Void> gone) {
+        return coordinators.handle(request, gone);
+    }
+
+    /** Commits offsets in a transaction to which its coordinator has admitted the group. */
+    public CompletableFuture<GroupReply> commitInTransaction(GroupRequest.CommitInTransaction request) {
+        return coordinators.handle(request, new CompletableFuture<>());
+    }
+
+    /** Brings a transaction's marker to a group that is coordinated here. The sender repeats it after any refusal. */
+    public CompletableFuture<GroupReply> endTransaction(GroupRequest.EndTransaction marker) {
+        return coordinators.handle(marker, new CompletableFuture<>());
+    }
+
+    /** Lists all groups that this broker coordinates. Fails rather than return an incomplete list. */
+    public CompletableFuture<List<GroupOverview>> list() {
+        return coordinators.list();
+    }
+
+    /**
+     * Fetches a group's committed offsets. Confirms the leadership first, because a deposed coordinator would return
+     * stale offsets.
+     */
+    public CompletableFuture<GroupReply> fetchOffsets(GroupRequest.FetchOffsets request, CompletableFuture<Void> gone) {
+        return afterBarrier(request, gone);
+    }
+
+    /** As {@link #fetchOffsets}; the answer names the partitions whose offsets a transaction may still replace. */
+    public CompletableFuture<GroupReply> fetchStableOffsets(
+            GroupRequest.FetchStableOffsets request, CompletableFuture<Void> gone) {
+        return afterBarrier(request, gone);
+    }
+
+    private CompletableFuture<GroupReply> afterBarrier(GroupRequest request, CompletableFuture<Void> gone) {
+        return barrier.pass()
+                .handle((passed, failure) -> failure)
+                .thenCompose(failure -> failure == null
+                        ? coordinators.handleAsOfNow(request, gone)
+                        : CompletableFuture.completedFuture(new GroupReply.Refused(
+                                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                "the controller cannot confirm now that this broker still coordinates the group: "
+                                        + failure.getMessage())));
+    }
+}

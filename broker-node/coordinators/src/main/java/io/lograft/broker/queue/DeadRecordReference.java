@@ -1,0 +1,58 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.TopicId;
+import io.lograft.record.DecodedRecord;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Identifies the original record of a dead letter, so that a redrive can offer it to the workers again.
+ *
+ * @param fingerprint empty if a client has named only the offset, as the SDK of 0.3.0 does
+ */
+public record DeadRecordReference(long offset, Optional<Fingerprint> fingerprint) {
+    /**
+     * The source partition that performs the redrive.
+     *
+     * @param writerId the producer id of the dead letters that it writes
+     */
+    public record Origin(TopicId topic, long writerId) {}
+
+    /**
+     * What a dead letter stores to identify its original record. The offset is not enough if the topic was recreated or
+     * has lost its tail.
+     *
+     * @param topicId empty in a letter of 0.3.0
+     * @param epoch of the record's batch; -1 in a letter of 0.3.0
+     * @param timeMs the record's timestamp, or the time of its death in a letter of 0.3.0
+     * @param digest of the key, value and headers; empty if the letter does not have them
+     * @param writerId the letter's producer id, which follows from the topic's id and changes with a reset
+     */
+    public record Fingerprint(Optional<TopicId> topicId, int epoch, long timeMs, OptionalLong digest, long writerId) {}
+
+    /** True if the batch, which has a record at the offset, has the one that died. */
+    public boolean isIn(QueueBatch batch, Origin origin) {
+        return fingerprint.map(known -> matches(known, batch, origin)).orElse(true);
+    }
+
+    private boolean matches(Fingerprint known, QueueBatch batch, Origin origin) {
+        if (known.topicId().equals(Optional.of(origin.topic()))) {
+            return batch.header().leaderEpoch() == known.epoch();
+        }
+        DecodedRecord record = batch.records(Set.of(offset)).get(offset);
+        if (record == null) {
+            return false;
+        }
+        boolean hasContent = known.digest().equals(OptionalLong.of(DeadLetterHeaders.digest(record)));
+        if (known.topicId().isPresent()) {
+            // A mirror's copy of the topic has another id, but the same offsets and timestamps.
+            return hasContent && record.timestampMs() == known.timeMs();
+        }
+        // A producer's clock may run ahead, and a reset changes the writer. So either sign is enough beside the
+        // content.
+        boolean isOlder = record.timestampMs() <= known.timeMs();
+        boolean isOwnLetter = known.writerId() == origin.writerId();
+        return known.digest().isPresent() ? hasContent && (isOlder || isOwnLetter) : isOlder && isOwnLetter;
+    }
+}

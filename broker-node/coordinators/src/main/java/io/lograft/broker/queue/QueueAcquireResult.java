@@ -1,0 +1,49 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The result of a queue worker's acquire request for one partition: the leased records, or an error.
+ *
+ * @param batches whole batches as they are stored, one in each buffer, in order. They may hold records that are not
+ *     leased. Their bytes must not be changed
+ * @param ranges the leased records, in order
+ * @param leaseMs after this time the records go to another worker, unless they are settled or renewed
+ * @param wantsIdleWorker as in {@link QueueLeaseGrant}
+ */
+public record QueueAcquireResult(
+        PartitionId partition,
+        ErrorCode error,
+        String message,
+        List<ByteBuffer> batches,
+        List<QueueLeasedRange> ranges,
+        int leaseMs,
+        boolean wantsIdleWorker) {
+
+    public QueueAcquireResult(
+            PartitionId partition,
+            ErrorCode error,
+            String message,
+            List<ByteBuffer> batches,
+            List<QueueLeasedRange> ranges,
+            int leaseMs) {
+        this(partition, error, message, batches, ranges, leaseMs, false);
+    }
+
+    public static QueueAcquireResult refused(PartitionId partition, ErrorCode error, String message) {
+        return new QueueAcquireResult(partition, error, message, List.of(), List.of(), 0);
+    }
+
+    public int recordCount() {
+        return ranges.stream()
+                .mapToInt(span -> (int) (span.last() - span.first() + 1))
+                .sum();
+    }
+
+    public int sizeBytes() {
+        return batches.stream().mapToInt(ByteBuffer::remaining).sum();
+    }
+}

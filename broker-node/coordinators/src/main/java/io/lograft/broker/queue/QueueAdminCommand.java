@@ -1,0 +1,34 @@
+package io.lograft.broker.queue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An admin command for one partition of a queue, from an operator or the group coordinator. Each returns the
+ * partition's status.
+ */
+public sealed interface QueueAdminCommand {
+
+    record Describe() implements QueueAdminCommand {}
+
+    /** Lists the records that hold others up, or the one that holds up this key. */
+    record Explain(Optional<ByteBuffer> key) implements QueueAdminCommand {}
+
+    /** Ends the retry backoff of all records, or of those with this key. Delivery delays are unaffected. */
+    record Retry(Optional<ByteBuffer> key) implements QueueAdminCommand {}
+
+    /** Offers finished records again, with no attempt counted. Those that the log no longer has are left out. */
+    record Redrive(List<Long> offsets) implements QueueAdminCommand {
+        public static final int OFFSETS_MAX = 256;
+    }
+
+    /** Stores the first offset by {@code share.auto.offset.reset}, unless the partition has state already. */
+    record Start() implements QueueAdminCommand {}
+
+    /** Drops all state, leases too, and continues at this offset. */
+    record Reset(long offset) implements QueueAdminCommand {}
+
+    /** Drops all state, leases too. */
+    record Delete() implements QueueAdminCommand {}
+}

@@ -1,0 +1,16 @@
+package io.lograft.broker.queue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The records that one queue partition has leased to a worker in one call.
+ *
+ * @param isSuspect true if they have failed often, so that no other record should go with them
+ * @param wantsIdleWorker true if the next record waits for a worker that asks as {@link WorkerIsolation#ALONE}
+ */
+public record QueueLeaseGrant(
+        List<ByteBuffer> batches, List<QueueLeasedRange> ranges, boolean isSuspect, boolean wantsIdleWorker) {
+    public static final QueueLeaseGrant NONE = new QueueLeaseGrant(List.of(), List.of(), false, false);
+    public static final QueueLeaseGrant FOR_IDLE_WORKER = new QueueLeaseGrant(List.of(), List.of(), false, true);
+}

@@ -1,0 +1,23 @@
+package io.lograft.broker.queue;
+
+/**
+ * The worker session that holds leases on a queue's records. Compared by identity, because two sessions of one member
+ * are different holders.
+ */
+public class QueueLeaseHolder {
+    private final String member;
+    private final QueueWorkerKind kind;
+
+    public QueueLeaseHolder(String member, QueueWorkerKind kind) {
+        this.member = member;
+        this.kind = kind;
+    }
+
+    public final String member() {
+        return member;
+    }
+
+    public final QueueWorkerKind kind() {
+        return kind;
+    }
+}

@@ -1,0 +1,18 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.ErrorCode;
+import java.util.List;
+
+/**
+ * The result of a queue worker's settlements (acknowledgements) for one partition.
+ *
+ * @param error NONE once the settlements are stored. After REQUEST_TIMED_OUT or NOT_LEADER they may or may not count
+ * @param lost the offsets that a native worker does not hold; its other settlements count
+ */
+public record QueueSettleResult(ErrorCode error, String message, List<QueueOffsetRange> lost) {
+    public static final QueueSettleResult OK = new QueueSettleResult(ErrorCode.NONE, "", List.of());
+
+    public static QueueSettleResult refused(ErrorCode error, String message) {
+        return new QueueSettleResult(error, message, List.of());
+    }
+}

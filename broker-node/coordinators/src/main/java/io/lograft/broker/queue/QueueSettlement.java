@@ -1,0 +1,28 @@
+package io.lograft.broker.queue;
+
+/**
+ * A queue worker's acknowledgement for an inclusive range of offsets: accept, retry, reject, renew, or return untried.
+ *
+ * @param pauseMs the backoff before a retry; {@link #BY_POLICY} for the queue's configured backoff
+ * @param reason goes into the dead letter if the record dies now; may be empty
+ */
+public record QueueSettlement(long first, long last, Kind kind, long pauseMs, String reason) {
+    public static final long BY_POLICY = -1;
+
+    public enum Kind {
+        /** The record is done. */
+        ACCEPT,
+        /** The attempt failed. The record is delivered again, unless that was its last attempt. */
+        RETRY,
+        /** The record is dead at once. */
+        REJECT,
+        /** The lease starts again. */
+        RENEW,
+        /** The worker has not begun the record, so no attempt is counted. */
+        UNTRIED
+    }
+
+    public QueueSettlement(long first, long last, Kind kind) {
+        this(first, last, kind, BY_POLICY, "");
+    }
+}

@@ -1,0 +1,119 @@
+package io.lograft.broker.queue.partition;
+
+import io.lograft.broker.invariant.Check;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+
+/**
+ * Tracks which pages of a queue partition's state are not persisted yet. It numbers the changes, so that responses and
+ * keys can wait for a write.
+ *
+ * <p>Pages changed by a scan are valid only together with each other and the header. So they all go into the next
+ * write, and scanning stops while there are many. A page changed only by a settlement is independent, and may be left
+ * for a later write. That bounds the size of a write.
+ */
+final class QueueDirtyPageTracker {
+    private static final int SCANNED_PAGES_MAX = 128;
+
+    private final Set<Long> scanned = new LinkedHashSet<>();
+
+    /** By page, the number of its oldest unstored change; the oldest first. */
+    private final LinkedHashMap<Long, Long> settled = new LinkedHashMap<>();
+
+    private long lastScanned = -1;
+    private long lastSettled = -1;
+    private boolean isHeadChanged;
+    private long current = 1;
+    private long awaited;
+
+    /** Invariant: it never falls, and stays below {@link #current}, whose changes are in no write yet. */
+    private long stored;
+
+    /** Returns the number given to changes that are made now. */
+    long current() {
+        return current;
+    }
+
+    boolean isStored(long change) {
+        return change <= stored;
+    }
+
+    void scanned(long offset) {
+        long page = OpenQueueRecordPage.numberOf(offset);
+        if (page != lastScanned) {
+            lastScanned = page;
+            scanned.add(page);
+        }
+    }
+
+    void headChanged() {
+        isHeadChanged = true;
+    }
+
+    /** Marks the offset's page as dirty, and requests a write soon. */
+    void settled(long offset) {
+        long page = OpenQueueRecordPage.numberOf(offset);
+        if (page != lastSettled) {
+            lastSettled = page;
+            settled.putIfAbsent(page, current);
+        }
+        awaited = current;
+    }
+
+    /** Asks for a write soon. */
+    void requestWrite() {
+        awaited = current;
+    }
+
+    /** The newest change that asked for a write. */
+    long awaited() {
+        return awaited;
+    }
+
+    boolean isFull() {
+        return scanned.size() >= SCANNED_PAGES_MAX;
+    }
+
+    boolean isUrgent() {
+        return awaited > stored || isFull();
+    }
+
+    boolean isEmpty() {
+        return !isHeadChanged && scanned.isEmpty() && !isUrgent();
+    }
+
+    /** Takes the pages of a write, up to about this size. Returns the number up to which it has all changes. */
+    long take(LongFunction<byte[]> encoder, int bytesMax, Map<Long, byte[]> into) {
+        int bytes = 0;
+        for (long page : scanned) {
+            into.put(page, encoder.apply(page));
+            bytes += into.get(page).length;
+            settled.remove(page);
+        }
+        for (int taken = 0; !settled.isEmpty() && (taken == 0 || bytes < bytesMax); taken++) {
+            long page = settled.pollFirstEntry().getKey();
+            into.put(page, encoder.apply(page));
+            bytes += into.get(page).length + OpenQueueRecordPage.OFFSETS;
+        }
+        clearScanned();
+        current++;
+        return (settled.isEmpty() ? current : settled.firstEntry().getValue()) - 1;
+    }
+
+    /** Declares that the store has what the scan has changed so far. */
+    void clearScanned() {
+        scanned.clear();
+        lastScanned = -1;
+        lastSettled = -1;
+        isHeadChanged = false;
+    }
+
+    void confirm(long change) {
+        Check.atMost(stored, change, "a queue's writes are confirmed out of order");
+        Check.atMost(change, current - 1, "a queue confirms changes that it has not written");
+        stored = change;
+    }
+}

@@ -1,0 +1,130 @@
+package io.lograft.broker.queue.partition;
+
+import io.lograft.broker.queue.BlockingQueueRecord;
+import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.record.DecodedRecord;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Computes a queue partition's status for operators, and lists the records that block others. Visits all open records.
+ */
+final class QueueStatusReporter {
+    private static final int BLOCKING_RECORDS_MAX = 20;
+
+    private record Candidate(OpenQueueRecord record, long behind) {
+        static final Comparator<Candidate> LEAST_FIRST = Comparator.comparingLong(Candidate::behind)
+                .thenComparingInt(candidate -> candidate.record().attempts)
+                .thenComparingLong(candidate -> -candidate.record().offset);
+    }
+
+    private final QueueLog log;
+    private final QueueRecordStateTracker unfinished;
+    private final QueueLogScanner scan;
+
+    QueueStatusReporter(QueueLog log, QueueRecordStateTracker unfinished, QueueLogScanner scan) {
+        this.log = log;
+        this.unfinished = unfinished;
+        this.scan = scan;
+    }
+
+    QueueStatus status(String blockedReason, long wallMs) {
+        OpenQueueRecordLookup records = unfinished.records();
+        long dueDelays = dueCount(OpenQueueRecord.State.DELAYED, wallMs);
+        long duePauses = dueCount(OpenQueueRecord.State.PAUSED, wallMs);
+        long endOffset = Math.max(scan.next, log.endOffset());
+        return new QueueStatus(
+                startOffset(),
+                endOffset,
+                unfinished.readyCount() + dueDelays + duePauses + log.gaps().countBetween(scan.next, endOffset),
+                records.count(OpenQueueRecord.State.LEASED),
+                records.count(OpenQueueRecord.State.PAUSED) - duePauses,
+                records.count(OpenQueueRecord.State.DELAYED) - dueDelays,
+                records.count(OpenQueueRecord.State.QUEUED) + unfinished.lanes().behindRecordCount(),
+                records.count(OpenQueueRecord.State.DYING),
+                unfinished.deadCount(),
+                unfinished.expiredCount(),
+                Math.max(0, wallMs - oldestSinceMs(wallMs)),
+                blockedReason,
+                scan.unreadableDelays);
+    }
+
+    private long dueCount(OpenQueueRecord.State state, long wallMs) {
+        return unfinished.due(wallMs).filter(record -> record.state() == state).count();
+    }
+
+    long startOffset() {
+        OpenQueueRecord first = unfinished.records().from(0);
+        QueueKeyBacklog behind = unfinished.lanes().furthestBehind();
+        return Math.min(first == null ? scan.next : first.offset, behind == null ? scan.next : behind.searchFrom);
+    }
+
+    /** A delayed record is as old as its due time, and any other as its batch. */
+    private long oldestSinceMs(long wallMs) {
+        OpenQueueRecord first = unfinished.records().from(0);
+        while (first != null && first.state() == OpenQueueRecord.State.DELAYED) {
+            first = unfinished.records().from(first.offset + 1);
+        }
+        long firstSinceMs = first != null && first.attempts == 0 && first.dueMs != 0
+                ? first.dueMs
+                : log.timestampAt(first == null ? scan.next : first.offset);
+        return Math.min(firstSinceMs < 0 ? wallMs : firstSinceMs, unfinished.nextDueMs());
+    }
+
+    List<BlockingQueueRecord> blockingRecords(Predicate<OpenQueueRecord> isSelected, QueueClockReading time) {
+        PriorityQueue<Candidate> worst = new PriorityQueue<>(Candidate.LEAST_FIRST);
+        Set<QueueKeyBacklog> seen = new HashSet<>();
+        unfinished.records().forEach(record -> {
+            long behind = record.lane == null ? 0 : record.lane.unfinishedCount() - 1;
+            if (isSelected.test(record) && (behind == 0 || seen.add(record.lane))) {
+                worst.add(new Candidate(record, behind));
+                if (worst.size() > BLOCKING_RECORDS_MAX) {
+                    worst.poll();
+                }
+            }
+        });
+        return worst.stream()
+                .sorted(Candidate.LEAST_FIRST.reversed())
+                .map(candidate -> describe(candidate.record(), candidate.behind(), time))
+                .toList();
+    }
+
+    private BlockingQueueRecord describe(OpenQueueRecord record, long behind, QueueClockReading time) {
+        BlockingQueueRecord.Cause cause = switch (record.state()) {
+            case LEASED -> BlockingQueueRecord.Cause.LEASED;
+            case DYING -> BlockingQueueRecord.Cause.DYING;
+            case PAUSED ->
+                record.dueMs > time.wallMs() ? BlockingQueueRecord.Cause.WAITING : BlockingQueueRecord.Cause.READY;
+            case DELAYED ->
+                record.dueMs > time.wallMs() ? BlockingQueueRecord.Cause.DELAYED : BlockingQueueRecord.Cause.READY;
+            case READY, QUEUED, DONE -> BlockingQueueRecord.Cause.READY;
+        };
+        QueueLeaseTracker.Lease lease = record.lease;
+        return new BlockingQueueRecord(
+                record.offset,
+                keyAt(record.offset),
+                cause,
+                record.attempts,
+                lease == null ? "" : lease.holder.member(),
+                lease == null ? 0 : lease.sinceWallMs,
+                lease == null ? record.dueMs : time.wallMs() + lease.endMs - time.nowMs(),
+                behind,
+                record.reason);
+    }
+
+    private Optional<ByteBuffer> keyAt(long offset) {
+        return log.batchAt(offset)
+                .map(batch -> batch.records(Set.of(offset)).get(offset))
+                .map(DecodedRecord::key)
+                .map(key ->
+                        ByteBuffer.wrap(Arrays.copyOf(key, Math.min(key.length, BlockingQueueRecord.KEY_BYTES_MAX))));
+    }
+}

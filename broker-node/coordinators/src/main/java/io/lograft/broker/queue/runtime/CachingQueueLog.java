@@ -1,0 +1,224 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.partition.QueueLog;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.service.read.FetchStartPosition;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
+import io.lograft.model.OffsetGaps;
+import io.lograft.record.BatchReader;
+import io.lograft.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads a partition's log for a queue, and caches recent batches, so that each is read and decoded once however many
+ * workers share it.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class CachingQueueLog implements QueueLog {
+    private static final int SEQUENTIAL_READ_BYTES = 512 << 10;
+
+    /** A retry needs one batch. */
+    private static final int SINGLE_READ_BYTES = 16 << 10;
+
+    private static final int CACHED_BYTES_MAX = 8 << 20;
+
+    /** The scan, refills and deliveries read side by side. */
+    private static final int READ_ENDS_MAX = 8;
+
+    private static final long RETRY_BACKOFF_MS = 1_000;
+    private static final long IDLE_MS = 2_000;
+    private static final ReadBuffers BUFFERS = ReadBuffers.unpooled();
+
+    private final QueueContext context;
+    private final PartitionRuntime partition;
+    private final int leaderEpoch;
+    private final EventLoop loop;
+    private final Runnable wake;
+    private final QueueBatchCache cache;
+
+    /** Where the last reads have ended; the newest last. */
+    private final Deque<Long> readEnds = new ArrayDeque<>();
+
+    private Isolation isolation = Isolation.UNCOMMITTED;
+    private boolean isUsed;
+    private long usedAtMs;
+
+    /** Waits for a slow source at {@code preparingOffset}, or null. */
+    private ReadCursor preparing;
+
+    private long preparingOffset;
+    private long preparingSinceMs;
+    private String failure = "";
+    private long failedAtMs;
+
+    CachingQueueLog(QueueContext context, PartitionRuntime partition, int leaderEpoch, EventLoop loop, Runnable wake) {
+        this.context = context;
+        this.partition = partition;
+        this.leaderEpoch = leaderEpoch;
+        this.loop = loop;
+        this.wake = wake;
+        this.cache = new QueueBatchCache(context.memory()::countCached);
+    }
+
+    @Override
+    public void isolate(Isolation newer) {
+        if (newer != isolation) {
+            isolation = newer;
+            close();
+        }
+    }
+
+    @Override
+    public long startOffset() {
+        return partition.view().logStartOffset();
+    }
+
+    @Override
+    public OffsetGaps gaps() {
+        return partition.gaps();
+    }
+
+    @Override
+    public long endOffset() {
+        ReplicaReadView view = partition.view();
+        return isolation == Isolation.COMMITTED ? view.lastStableOffset() : view.highWatermark();
+    }
+
+    @Override
+    public Optional<QueueBatch> batchAt(long offset) {
+        if (offset < startOffset() || offset >= endOffset()) {
+            return Optional.empty();
+        }
+        isUsed = true;
+        return cache.find(offset).or(() -> {
+            read(offset);
+            return cache.find(offset);
+        });
+    }
+
+    /**
+     * Estimates the timestamp of an uncached remote offset instead of downloading it, because every metrics scrape
+     * calls this.
+     */
+    @Override
+    public long timestampAt(long offset) {
+        boolean isRemote = offset >= startOffset() && offset < partition.log().logStartOffset();
+        return isRemote && cache.find(offset).isEmpty()
+                ? context.local().offsets().estimateMs(partition, offset)
+                : QueueLog.super.timestampAt(offset);
+    }
+
+    private void read(long offset) {
+        boolean isBackingOff = !failure.isEmpty() && loop.clock().nowMs() < failedAtMs + RETRY_BACKOFF_MS;
+        if (isBackingOff || (preparing != null && preparingOffset == offset)) {
+            return;
+        }
+        int bytes = isSequential(offset) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
+        FetchStartPosition start =
+                new FetchStartPosition(offset, leaderEpoch, -1, FetchStartPosition.Style.REQUEST, isolation);
+        ReadCursor cursor = context.local().reader().open(partition.id(), start, loop, this::prepared);
+        List<ByteBuffer> slices = List.of();
+        if (bytes == SINGLE_READ_BYTES) {
+            cursor.expectOneBatch();
+        }
+        if (cursor.poll()) {
+            ReadCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
+            slices = batches.slices();
+            cacheBatches(offset, batches);
+            if (bytes == SINGLE_READ_BYTES && !slices.isEmpty()) {
+                cursor.leave();
+            }
+        }
+        if (slices.isEmpty() && cursor.refusal().isEmpty() && preparing == null) {
+            preparing = cursor;
+            preparingOffset = offset;
+            preparingSinceMs = loop.clock().nowMs();
+        } else {
+            end(cursor);
+        }
+    }
+
+    /** A cached neighbour may be chance, and a wrong guess about remote storage costs a large download. */
+    private boolean isSequential(long offset) {
+        return offset < partition.log().logStartOffset()
+                ? readEnds.contains(offset)
+                : cache.hasBatchEndingAt(offset - 1);
+    }
+
+    private void prepared() {
+        stopPreparing();
+        wake.run();
+    }
+
+    private void stopPreparing() {
+        if (preparing != null) {
+            end(preparing);
+            preparing = null;
+        }
+    }
+
+    /** The queue notices a new leader and a new log start by itself, so only a failed read is remembered. */
+    private void end(ReadCursor cursor) {
+        cursor.close();
+        failure = cursor.refusal()
+                .filter(refused -> refused.code() == ErrorCode.STORAGE_ERROR
+                        || refused.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE)
+                .map(refused -> "the log cannot be read: " + refused.message())
+                .orElse("");
+        failedAtMs = loop.clock().nowMs();
+    }
+
+    private void cacheBatches(long offset, ReadCursor.Batches batches) {
+        cache.evictTo(context.memory().isCacheFull() ? SEQUENTIAL_READ_BYTES : CACHED_BYTES_MAX);
+        long from = offset;
+        for (ByteBuffer slice : batches.slices()) {
+            for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {
+                RecordBatch batch = reader.batch();
+                cache.put(
+                        from,
+                        batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
+                from = batch.nextOffset();
+            }
+        }
+        if (from > offset) {
+            readEnds.addLast(from);
+        }
+        if (readEnds.size() > READ_ENDS_MAX) {
+            readEnds.removeFirst();
+        }
+    }
+
+    /** Gives back the memory of a log that is not read. Also gives up a read that has waited for long, so that it is tried again. */
+    void tick(long nowMs) {
+        if (isUsed) {
+            isUsed = false;
+            usedAtMs = nowMs;
+        } else if (nowMs - usedAtMs >= IDLE_MS) {
+            cache.evictTo(0);
+        }
+        if (preparing != null && nowMs - preparingSinceMs >= RETRY_BACKOFF_MS) {
+            stopPreparing();
+        }
+    }
+
+    /** Why the last read failed; empty if it did not. */
+    String blockedReason() {
+        return failure;
+    }
+
+    void close() {
+        stopPreparing();
+        cache.evictTo(0);
+    }
+}

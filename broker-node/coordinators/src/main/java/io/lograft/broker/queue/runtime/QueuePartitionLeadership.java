@@ -1,0 +1,286 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueueTopicEnrolment;
+import io.lograft.proto.v1.QueueTopicValue;
+import java.nio.BufferUnderflowException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The lifecycle of a queue partition on this broker during one leader epoch. It loads the {@link QueuePartitionRuntime}
+ * on demand, and may unload it when idle. It ends with the epoch, or when the state store fences it, and then drops all
+ * timers and pending responses. After a failed load it refuses calls briefly and then ends, so that the next call loads
+ * again.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class QueuePartitionLeadership {
+    private static final Logger LOG = LoggerFactory.getLogger(QueuePartitionLeadership.class);
+    private static final String NOT_STARTED = "no worker has asked for records of this partition yet";
+    private static final long REFUSE_MS = 500;
+    private static final long UNLOAD_AFTER_MS = 300_000;
+
+    /** A smaller state stays loaded without workers, so that its metrics show the records that come. */
+    private static final int UNLOAD_RECORDS_MIN = 1_000;
+
+    /** The store reminds a leader every minute while the queue has its topic. */
+    private static final long UNSTARTED_KEPT_MS = 90_000;
+
+    private record Deferred(Consumer<QueuePartitionRuntime> work, Consumer<Failure> refused) {}
+
+    final QueueContext context;
+    final String queue;
+    final PartitionRuntime partition;
+    final int epoch;
+    final EventLoop loop;
+
+    private final Runnable wake;
+    private final List<Deferred> deferred = new ArrayList<>();
+    private boolean isLoading;
+    private boolean isStartWanted;
+    private boolean hasEnded;
+    private long usedAtMs;
+
+    /** Null unless it is loaded. */
+    private QueuePartitionRuntime loaded;
+
+    /** Null unless it has failed or ended. */
+    private Failure refusal;
+
+    /** Null unless it was unloaded. */
+    private UnloadedQueueStatus unloaded;
+
+    /** Where the queue will start, while it has the topic but no state here. */
+    private OptionalLong futureStart = OptionalLong.empty();
+
+    /** {@code wake} must take calls from any thread. */
+    QueuePartitionLeadership(QueueContext context, String queue, PartitionRuntime partition, int epoch, Runnable wake) {
+        this.context = context;
+        this.queue = queue;
+        this.partition = partition;
+        this.epoch = epoch;
+        this.loop = context.loopOf(queue);
+        this.wake = wake;
+        partition.watch(this.wake);
+    }
+
+    /** Loads the state if needed. With {@code starts}, the queue starts on the partition if it has no state. */
+    void use(boolean starts, QueueClockReading time) {
+        usedAtMs = time.nowMs();
+        isStartWanted |= starts;
+        if (loaded == null && refusal == null && !isLoading) {
+            isLoading = true;
+            new QueueStateLoader(this, isStartWanted).begin();
+        }
+    }
+
+    /** Loads the state, unless it was loaded before. A reminder does not keep it from being unloaded. */
+    void remind(QueueClockReading time) {
+        if (loaded == null && unloaded == null) {
+            use(false, time);
+        }
+    }
+
+    Optional<QueuePartitionRuntime> current() {
+        return Optional.ofNullable(loaded);
+    }
+
+    Optional<Failure> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    /**
+     * Runs the work once the state is loaded; call {@link #use} first. The refusal has the code NONE if the queue has
+     * not started here.
+     */
+    void whenLoaded(Consumer<QueuePartitionRuntime> work, Consumer<Failure> refused) {
+        if (loaded != null) {
+            work.accept(loaded);
+        } else if (refusal != null) {
+            refused.accept(refusal);
+        } else {
+            deferred.add(new Deferred(work, refused));
+        }
+    }
+
+    void loaded(QueueStateLoader.Loaded state) {
+        QueuePolicy policy = context.settings().policy(image(), queue);
+        try {
+            loaded = new QueuePartitionRuntime(this, state, policy, wake);
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            failed(ErrorCode.STORAGE_ERROR, "its stored state cannot be decoded: " + malformed);
+            return;
+        }
+        isLoading = false;
+        unloaded = null;
+        futureStart = OptionalLong.empty();
+        LOG.info(
+                "{}: serves from offset {}, with {} open records",
+                this,
+                state.head().next(),
+                loaded.core.openCount());
+        takeDeferred().forEach(call -> call.work().accept(loaded));
+        wake.run();
+    }
+
+    /** The store has no state, and the load was not to create any. {@code start} is where a first worker would begin. */
+    void absent(OptionalLong start) {
+        futureStart = start;
+        if (isStartWanted) {
+            new QueueStateLoader(this, true).begin();
+        } else if (start.isPresent()) {
+            isLoading = false;
+            takeDeferred()
+                    .forEach(call -> call.refused().accept(new Failure(ErrorCode.NONE, this + ": " + NOT_STARTED)));
+        } else {
+            end(ErrorCode.NONE, NOT_STARTED);
+        }
+    }
+
+    /** All records that a first worker would get count as ready. */
+    Optional<QueueStatus> statusBeforeStart(QueueClockReading time) {
+        if (futureStart.isEmpty()) {
+            return Optional.empty();
+        }
+        CachingQueueLog log = new CachingQueueLog(context, partition, epoch, loop, wake);
+        log.isolate(context.settings().policy(image(), queue).rules().isolation());
+        long end = log.endOffset();
+        long start = Math.min(end, Math.max(futureStart.getAsLong(), log.startOffset()));
+        long sinceMs = log.timestampAt(start);
+        log.close();
+        long ageMs = sinceMs < 0 ? 0 : Math.max(0, time.wallMs() - sinceMs);
+        return Optional.of(
+                new QueueStatus(-1, end, log.gaps().countBetween(start, end), 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0));
+    }
+
+    void failed(ErrorCode code, String message) {
+        LOG.debug("{} cannot be loaded: {}", this, message);
+        refuse(code, message);
+        after(REFUSE_MS, () -> end(code, message));
+    }
+
+    private void refuse(ErrorCode code, String message) {
+        refusal = new Failure(code, this + ": " + message);
+        takeDeferred().forEach(call -> call.refused().accept(refusal));
+        wake.run();
+    }
+
+    private List<Deferred> takeDeferred() {
+        List<Deferred> calls = List.copyOf(deferred);
+        deferred.clear();
+        return calls;
+    }
+
+    /** Drops the state with its leases. */
+    void end(ErrorCode code, String message) {
+        hasEnded = true;
+        partition.unwatch(wake);
+        if (loaded != null) {
+            loaded.close(code, this + ": " + message);
+            loaded = null;
+        }
+        refuse(code, message);
+    }
+
+    /** Returns true if this leadership has ended, and ends it first if the leader or epoch has changed. */
+    boolean isOver() {
+        if (!hasEnded && !isStillLeader()) {
+            end(ErrorCode.NOT_LEADER, "the partition has another leader or leader epoch");
+        }
+        return hasEnded;
+    }
+
+    /** True while the replica is still here, and leads in this epoch. */
+    private boolean isStillLeader() {
+        ReplicaReadView view = partition.view();
+        return view.isLeader()
+                && view.leaderEpoch() == epoch
+                && context.local().intakes().partitions().find(partition.id()).orElse(null) == partition;
+    }
+
+    /** Frees the memory of a large state that no worker has asked for in a while. */
+    void unloadIfIdle(QueueClockReading time) {
+        if (loaded != null
+                && time.nowMs() - usedAtMs >= UNLOAD_AFTER_MS
+                && loaded.core.openCount() >= UNLOAD_RECORDS_MIN
+                && loaded.core.leasedCount() == 0
+                && loaded.isIdle()) {
+            unloaded = UnloadedQueueStatus.of(loaded.core, partition.view(), time);
+            loaded.close(ErrorCode.NOT_LEADER, this + " is unloaded");
+            loaded = null;
+        }
+    }
+
+    void reloadIfOutdated(QueueClockReading time) {
+        if ((unloaded != null && unloaded.isOutdated(partition.view(), time))
+                || (futureStart.isPresent() && time.nowMs() - usedAtMs >= UNSTARTED_KEPT_MS)) {
+            use(false, time);
+        }
+    }
+
+    /** Returns the partition's status for metrics. */
+    Optional<QueueMetrics.Sample> sample(QueueClockReading time) {
+        return current()
+                .map(state -> state.core.status("", time))
+                .or(() -> Optional.ofNullable(unloaded).map(last -> last.status(partition.view(), time)))
+                .or(() -> statusBeforeStart(time))
+                .map(status -> new QueueMetrics.Sample(queue, partition.topicPartition(), status));
+    }
+
+    // ---- for the loader and the writers
+
+    ClusterImage image() {
+        return context.image().get();
+    }
+
+    AskAboutQueueRequest.Builder newRequest() {
+        return QueuePeerMessageCodec.requestFor(queue, partition.id());
+    }
+
+    /** Builds the request that registers this partition's topic with the queue; empty if the topic is deleted. */
+    Optional<AskAboutQueueRequest> topicRegistration() {
+        return image().topic(partition.id().topic())
+                .map(topic -> QueuePeerMessageCodec.requestFor(queue)
+                        .setEnrol(QueueTopicEnrolment.newBuilder()
+                                .setName(topic.name())
+                                .setTopic(QueueTopicValue.newBuilder()
+                                        .setTopicId(QueuePeerMessageCodec.bytes(topic.id()))
+                                        .setPartitionCount(topic.partitions().size())))
+                        .build());
+    }
+
+    <T> void when(CompletableFuture<T> answer, Consumer<T> step) {
+        var unused = answer.thenAccept(value -> loop.execute(() -> unlessOver(() -> step.accept(value))));
+    }
+
+    void after(long delayMs, Runnable step) {
+        loop.schedule(delayMs, () -> unlessOver(step));
+    }
+
+    private void unlessOver(Runnable step) {
+        if (!hasEnded) {
+            step.run();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "queue '" + queue + "' on " + partition.name();
+    }
+}

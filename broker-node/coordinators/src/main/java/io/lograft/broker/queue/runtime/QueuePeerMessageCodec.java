@@ -1,0 +1,181 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.queue.BlockingQueueRecord;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.store.QueueStateRequestRouter;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueuePeerCommand;
+import io.lograft.proto.v1.QueuePeerHoldup;
+import io.lograft.proto.v1.QueuePeerStatus;
+import io.lograft.wire.ErrorCodes;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Converts queue admin commands and their results to and from inter-broker protobuf messages. */
+final class QueuePeerMessageCodec {
+    private QueuePeerMessageCodec() {}
+
+    static AskAboutQueueRequest.Builder requestFor(String queue) {
+        return AskAboutQueueRequest.newBuilder().setQueue(queue);
+    }
+
+    static AskAboutQueueRequest.Builder requestFor(String queue, PartitionId partition) {
+        return requestFor(queue).setTopicId(bytes(partition.topic())).setPartition(partition.partition());
+    }
+
+    static ByteString bytes(TopicId topic) {
+        return ByteString.copyFrom(topic.toBytes());
+    }
+
+    static PartitionId partition(AskAboutQueueRequest request) {
+        return new PartitionId(TopicId.fromBytes(request.getTopicId().toByteArray()), request.getPartition());
+    }
+
+    static ErrorCode error(AskAboutQueueResponse response) {
+        return response.hasFailure()
+                ? ErrorCodes.fromProto(response.getFailure().getCode())
+                : ErrorCode.NONE;
+    }
+
+    static AskAboutQueueResponse refusal(ErrorCode code, String message) {
+        return QueueStateRequestRouter.KIND.refusal(code, message);
+    }
+
+    static QueuePeerCommand message(QueueAdminCommand command) {
+        QueuePeerCommand.Builder message = QueuePeerCommand.newBuilder();
+        Consumer<ByteBuffer> setKey = key -> message.setKey(ByteString.copyFrom(key.duplicate()));
+        QueuePeerCommand.Kind kind = switch (command) {
+            case QueueAdminCommand.Describe describe -> QueuePeerCommand.Kind.KIND_DESCRIBE;
+            case QueueAdminCommand.Explain explain -> {
+                explain.key().ifPresent(setKey);
+                yield QueuePeerCommand.Kind.KIND_EXPLAIN;
+            }
+            case QueueAdminCommand.Retry retry -> {
+                retry.key().ifPresent(setKey);
+                yield QueuePeerCommand.Kind.KIND_RETRY;
+            }
+            case QueueAdminCommand.Redrive redrive -> {
+                message.addAllRedrivenOffsets(redrive.offsets());
+                yield QueuePeerCommand.Kind.KIND_REDRIVE;
+            }
+            case QueueAdminCommand.Start start -> QueuePeerCommand.Kind.KIND_START;
+            case QueueAdminCommand.Reset reset -> {
+                message.setResetOffset(reset.offset());
+                yield QueuePeerCommand.Kind.KIND_RESET;
+            }
+            case QueueAdminCommand.Delete delete -> QueuePeerCommand.Kind.KIND_DELETE;
+        };
+        return message.setKind(kind).build();
+    }
+
+    /** Empty for a kind that this version does not know. */
+    static Optional<QueueAdminCommand> command(QueuePeerCommand message) {
+        Optional<ByteBuffer> key = key(message.hasKey(), message.getKey());
+        return Optional.ofNullable(
+                switch (message.getKind()) {
+                    case KIND_DESCRIBE -> new QueueAdminCommand.Describe();
+                    case KIND_EXPLAIN -> new QueueAdminCommand.Explain(key);
+                    case KIND_RETRY -> new QueueAdminCommand.Retry(key);
+                    case KIND_REDRIVE -> new QueueAdminCommand.Redrive(message.getRedrivenOffsetsList());
+                    case KIND_START -> new QueueAdminCommand.Start();
+                    case KIND_RESET -> new QueueAdminCommand.Reset(message.getResetOffset());
+                    case KIND_DELETE -> new QueueAdminCommand.Delete();
+                    case KIND_UNSPECIFIED, UNRECOGNIZED -> null;
+                });
+    }
+
+    private static Optional<ByteBuffer> key(boolean isPresent, ByteString key) {
+        return isPresent ? Optional.of(ByteBuffer.wrap(key.toByteArray())) : Optional.empty();
+    }
+
+    static AskAboutQueueResponse message(QueueAdminResult report) {
+        if (report.error() != ErrorCode.NONE) {
+            return refusal(report.error(), report.message());
+        }
+        QueueStatus status = report.status();
+        return AskAboutQueueResponse.newBuilder()
+                .setStatus(QueuePeerStatus.newBuilder()
+                        .setStartOffset(status.startOffset())
+                        .setEndOffset(status.endOffset())
+                        .setReady(status.ready())
+                        .setLeased(status.leased())
+                        .setWaiting(status.waiting())
+                        .setUnreadableDelays(status.unreadableDelays())
+                        .setDelayed(status.delayed())
+                        .setBehind(status.behind())
+                        .setDying(status.dying())
+                        .setDead(status.dead())
+                        .setExpired(status.expired())
+                        .setOldestAgeMs(status.oldestAgeMs())
+                        .setObstacle(status.blockedReason()))
+                .addAllHoldups(report.blockingRecords().stream()
+                        .map(QueuePeerMessageCodec::message)
+                        .toList())
+                .setChangedCount(report.changedCount())
+                .build();
+    }
+
+    private static QueuePeerHoldup message(BlockingQueueRecord blocking) {
+        QueuePeerHoldup.Builder message = QueuePeerHoldup.newBuilder()
+                .setOffset(blocking.offset())
+                .setCause(blocking.cause().name())
+                .setAttempts(blocking.attempts())
+                .setMember(blocking.member())
+                .setSinceMs(blocking.sinceMs())
+                .setUntilMs(blocking.untilMs())
+                .setBehind(blocking.behind())
+                .setReason(blocking.reason());
+        blocking.key().ifPresent(key -> message.setKey(ByteString.copyFrom(key.duplicate())));
+        return message.build();
+    }
+
+    static QueueAdminResult report(AskAboutQueueResponse response) {
+        if (response.hasFailure()) {
+            return QueueAdminResult.refused(
+                    error(response), response.getFailure().getMessage());
+        }
+        QueuePeerStatus status = response.getStatus();
+        return new QueueAdminResult(
+                ErrorCode.NONE,
+                "",
+                new QueueStatus(
+                        status.getStartOffset(),
+                        status.getEndOffset(),
+                        status.getReady(),
+                        status.getLeased(),
+                        status.getWaiting(),
+                        status.getDelayed(),
+                        status.getBehind(),
+                        status.getDying(),
+                        status.getDead(),
+                        status.getExpired(),
+                        status.getOldestAgeMs(),
+                        status.getObstacle(),
+                        status.getUnreadableDelays()),
+                response.getHoldupsList().stream()
+                        .map(QueuePeerMessageCodec::blockingRecord)
+                        .toList(),
+                response.getChangedCount());
+    }
+
+    private static BlockingQueueRecord blockingRecord(QueuePeerHoldup message) {
+        return new BlockingQueueRecord(
+                message.getOffset(),
+                key(message.hasKey(), message.getKey()),
+                BlockingQueueRecord.Cause.valueOf(message.getCause()),
+                message.getAttempts(),
+                message.getMember(),
+                message.getSinceMs(),
+                message.getUntilMs(),
+                message.getBehind(),
+                message.getReason());
+    }
+}

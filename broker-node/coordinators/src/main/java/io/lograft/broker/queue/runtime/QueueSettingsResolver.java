@@ -1,0 +1,100 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueScanSettings;
+import io.lograft.broker.service.offset.OffsetLookupQuery;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.Isolation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+
+/** Finds the settings of a queue: the group's own value, else this broker's, else the default. Immutable. */
+public final class QueueSettingsResolver {
+    private final Function<Setting<?>, Optional<String>> ofBroker;
+
+    private final BiPredicate<String, String> mayRead;
+
+    /** Creates a resolver for a broker without ACLs. */
+    public QueueSettingsResolver(Function<Setting<?>, Optional<String>> ofBroker) {
+        this(ofBroker, (identity, topic) -> true);
+    }
+
+    /**
+     * {@code ofBroker} supplies the value that the broker started with. {@code mayRead} checks whether a stored
+     * principal may read a topic.
+     */
+    public QueueSettingsResolver(Function<Setting<?>, Optional<String>> ofBroker, BiPredicate<String, String> mayRead) {
+        this.mayRead = mayRead;
+        this.ofBroker = ofBroker;
+    }
+
+    /** This broker's value, or the default. */
+    public <T> T ofBroker(Setting<T> setting) {
+        return setting.read(ofBroker.apply(setting).or(setting::defaultText).orElseThrow());
+    }
+
+    <T> T of(ClusterImage image, String queue, Setting<T> setting) {
+        return setting.ofGroup(image.settings(SettingsOwner.group(queue))).orElseGet(() -> ofBroker(setting));
+    }
+
+    QueuePolicy policy(ClusterImage image, String queue) {
+        boolean isCommitted =
+                of(image, queue, QueueSettingTable.SHARE_ISOLATION).equals("read_committed");
+        boolean hasDelays = of(image, queue, QueueSettingTable.SHARE_DELAYS);
+        return new QueuePolicy(
+                new QueueScanSettings(
+                        of(image, queue, QueueSettingTable.SHARE_ORDER).equals("key"),
+                        hasDelays,
+                        isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
+                        hasDelays && image.supports(Feature.DELIVERY_TIME_FORMATS)),
+                new QueuePolicy.Retries(
+                        of(image, queue, QueueSettingTable.SHARE_ATTEMPTS),
+                        of(image, queue, QueueSettingTable.SHARE_BACKOFF),
+                        of(image, queue, QueueSettingTable.SHARE_BACKOFF_MAX)),
+                of(image, queue, QueueSettingTable.SHARE_LEASE),
+                of(image, queue, QueueSettingTable.SHARE_RENEWAL),
+                of(image, queue, QueueSettingTable.SHARE_LEASES_MAX),
+                of(image, queue, QueueSettingTable.SHARE_OPEN_MAX),
+                of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC));
+    }
+
+    /** Where the queue starts in a topic. */
+    OffsetLookupQuery.Position start(ClusterImage image, String queue, long wallMs) {
+        String reset = of(image, queue, QueueSettingTable.SHARE_OFFSET_RESET);
+        return switch (reset) {
+            case "earliest" -> new OffsetLookupQuery.Position.Earliest();
+            case "latest" -> new OffsetLookupQuery.Position.Latest();
+            default -> {
+                Duration back = Duration.parse(reset.substring(reset.indexOf(':') + 1));
+                yield new OffsetLookupQuery.Position.AtOrAfter(Math.max(0, wallMs - back.toMillis()));
+            }
+        };
+    }
+
+    /** False if the user who chose the queue's dead-letter topic may not read this topic. */
+    boolean allowsDeadLettersFrom(ClusterImage image, String queue, String topic) {
+        String chooser = of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER);
+        return chooser.isEmpty() || mayRead.test(chooser, topic);
+    }
+
+    /** The queues whose unfinished records become dead letters before retention deletes them. */
+    List<String> queuesDeadLetteringExpired(ClusterImage image) {
+        return !image.supports(Feature.DEAD_LETTERS_ON_EXPIRY)
+                ? List.of()
+                : image.settingsOwners().stream()
+                        .filter(owner -> owner.kind() == SettingsOwner.Kind.GROUP)
+                        .map(SettingsOwner::name)
+                        .filter(queue -> !of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC)
+                                        .isEmpty()
+                                && of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_EXPIRED))
+                        .sorted()
+                        .toList();
+    }
+}

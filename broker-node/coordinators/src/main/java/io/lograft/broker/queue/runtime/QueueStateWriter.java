@@ -1,0 +1,145 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.lograft.broker.queue.partition.QueuePartition;
+import io.lograft.broker.queue.partition.QueueStateWrite;
+import io.lograft.broker.queue.store.DeadLetterPositionCodec;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueuePage;
+import io.lograft.proto.v1.QueueWrite;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.BiConsumer;
+
+/**
+ * Persists a queue partition's changes to the state store, one write at a time, and holds the responses that depend on
+ * them. A write with an unknown outcome is resent unchanged.
+ *
+ * <p>An accepted write also proves leadership: no later leader had loaded the state when the write began. Without a
+ * recent proof, a paused or isolated leader would lease records that its successor has finished.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class QueueStateWriter {
+    /** How long a proof holds, from the beginning of its write. A new leader waits as long after its load. */
+    static final long LEADERSHIP_PROOF_MS = 1_000;
+
+    private static final long RETRY_BACKOFF_MS = 100;
+    private static final long RESPONSE_TIMEOUT_MS = 5_000;
+
+    /** How long the scan's progress may stay unstored if nothing waits for it. */
+    private static final long LAZY_MS = 1_000;
+
+    private record Waiting(long change, long deadlineMs, BiConsumer<ErrorCode, String> answer) {}
+
+    private final QueuePartitionLeadership term;
+    private final QueuePartition core;
+    private final long fence;
+    private final Runnable progressed;
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private long writeCount;
+    private boolean isWriting;
+    private long begunAtMs;
+    private long provenUntilMs = Long.MIN_VALUE;
+    private boolean isProofWanted;
+    private String failure = "";
+
+    QueueStateWriter(QueuePartitionLeadership term, QueuePartition core, QueueHeadValue stored, Runnable progressed) {
+        this.term = term;
+        this.core = core;
+        this.fence = stored.getFence();
+        this.writeCount = stored.getWriteCount();
+        this.progressed = progressed;
+        this.begunAtMs = term.loop.clock().nowMs();
+    }
+
+    /** Calls back with NONE once the changes so far are persisted, or with the reason why that is unknown. */
+    void whenStored(BiConsumer<ErrorCode, String> answer) {
+        if (core.isStored(core.awaitedChange())) {
+            answer.accept(ErrorCode.NONE, "");
+        } else {
+            waiting.add(new Waiting(core.awaitedChange(), term.loop.clock().nowMs() + RESPONSE_TIMEOUT_MS, answer));
+        }
+    }
+
+    /** True if no later leader can have leased or confirmed anything yet. */
+    boolean isLeadershipProven(long nowMs) {
+        return nowMs < provenUntilMs;
+    }
+
+    /** Requests a write, even if nothing has changed, to prove that this broker still leads. */
+    void proveLeadership() {
+        isProofWanted = true;
+    }
+
+    void flush(long nowMs) {
+        while (!waiting.isEmpty() && waiting.peek().deadlineMs() <= nowMs) {
+            waiting.poll().answer().accept(ErrorCode.REQUEST_TIMED_OUT, blockedReason(nowMs));
+        }
+        boolean isLazyDue = core.hasChanges() && nowMs - begunAtMs >= LAZY_MS;
+        if (!isWriting && (core.isWriteUrgent() || isProofWanted || isLazyDue)) {
+            isWriting = true;
+            begunAtMs = nowMs;
+            QueueStateWrite write = core.beginWrite();
+            send(write, message(write));
+        }
+    }
+
+    private AskAboutQueueRequest message(QueueStateWrite write) {
+        QueueWrite.Builder message = QueueWrite.newBuilder()
+                .setFence(fence)
+                .setNumber(++writeCount)
+                .setState(ByteString.copyFrom(write.head().encode()));
+        write.pages()
+                .forEach((number, bytes) -> message.addPages(
+                        QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));
+        write.redriven()
+                .forEach((letters, place) -> message.addRedriven(DeadLetterPositionCodec.message(letters, place)));
+        return term.newRequest().setWrite(message).build();
+    }
+
+    private void send(QueueStateWrite write, AskAboutQueueRequest message) {
+        term.when(term.context.peers().sendToStore(message), answer -> {
+            failure = answer.getFailure().getMessage();
+            switch (QueuePeerMessageCodec.error(answer)) {
+                case NONE -> stored(write);
+                case FENCED_LEADER_EPOCH -> term.end(ErrorCode.NOT_LEADER, failure);
+                default -> term.after(RETRY_BACKOFF_MS, () -> send(write, message));
+            }
+        });
+    }
+
+    private void stored(QueueStateWrite write) {
+        isWriting = false;
+        isProofWanted = false;
+        provenUntilMs = begunAtMs + LEADERSHIP_PROOF_MS;
+        core.stored(write);
+        while (!waiting.isEmpty() && core.isStored(waiting.peek().change())) {
+            waiting.poll().answer().accept(ErrorCode.NONE, "");
+        }
+        progressed.run();
+    }
+
+    boolean isIdle() {
+        return !isWriting && !core.hasChanges();
+    }
+
+    /** Why acknowledgements are not confirmed; empty if they are. */
+    String blockedReason(long nowMs) {
+        if (!failure.isEmpty()) {
+            return "the queue's state cannot be stored: " + failure;
+        }
+        return isWriting && nowMs - begunAtMs >= LAZY_MS
+                ? "the queue's state is stored slowly: a write has taken " + (nowMs - begunAtMs) + " ms so far"
+                : "";
+    }
+
+    void abandon(ErrorCode code, String message) {
+        while (!waiting.isEmpty()) {
+            waiting.poll().answer().accept(code, message);
+        }
+    }
+}

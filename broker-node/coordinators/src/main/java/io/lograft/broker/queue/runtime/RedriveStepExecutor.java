@@ -1,0 +1,10 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.queue.redrive.RedriveStep;
+import java.util.concurrent.CompletableFuture;
+
+/** Carries out the steps of one queue's redrive. The futures never fail. */
+public interface RedriveStepExecutor {
+    CompletableFuture<RedriveEvent> run(RedriveStep step);
+}

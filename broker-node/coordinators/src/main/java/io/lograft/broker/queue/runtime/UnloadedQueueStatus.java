@@ -1,0 +1,46 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.partition.QueuePartition;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+
+/**
+ * Extrapolates the metrics of an idle queue partition whose state was unloaded from memory. It has no workers, so its
+ * backlog only grows and ages.
+ *
+ * @param highWatermark of the log when it was unloaded
+ * @param nextDueInMs from then until its next record is due; Long.MAX_VALUE for never
+ */
+record UnloadedQueueStatus(QueueStatus last, long atMs, long highWatermark, long nextDueInMs) {
+
+    static UnloadedQueueStatus of(QueuePartition core, ReplicaReadView view, QueueClockReading time) {
+        return new UnloadedQueueStatus(
+                core.status("", time), time.nowMs(), view.highWatermark(), core.nextEventInMs(time));
+    }
+
+    /** True if only the state can tell the age: the oldest record is deleted, or none waited and one may wait now. */
+    boolean isOutdated(ReplicaReadView view, QueueClockReading time) {
+        boolean mayWait = view.highWatermark() > highWatermark || time.nowMs() - atMs >= nextDueInMs;
+        return view.logStartOffset() > last.startOffset() || (last.oldestAgeMs() == 0 && mayWait);
+    }
+
+    /** New records count as ready. */
+    QueueStatus status(ReplicaReadView view, QueueClockReading time) {
+        long added = Math.max(0, view.highWatermark() - highWatermark);
+        return new QueueStatus(
+                last.startOffset(),
+                last.endOffset() + added,
+                last.ready() + added,
+                last.leased(),
+                last.waiting(),
+                last.delayed(),
+                last.behind(),
+                last.dying(),
+                last.dead(),
+                last.expired(),
+                last.oldestAgeMs() == 0 ? 0 : last.oldestAgeMs() + time.nowMs() - atMs,
+                last.blockedReason(),
+                last.unreadableDelays());
+    }
+}

@@ -1,0 +1,33 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.model.Failure;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Checks whether a queue exists, which only the group coordinator for that name knows. Thread-safe.
+ *
+ * @param coordinator finds that broker
+ * @param check runs on that broker, and never completes exceptionally. It yields no failure for a queue, UNKNOWN_GROUP
+ *     for an unused name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group
+ */
+public record QueueExistenceChecker(
+        Function<String, LeaderLookupResult> coordinator,
+        Function<String, CompletableFuture<Optional<Failure>>> check) {
+
+    /** {@code offsets} is the topic whose leaders coordinate the groups. */
+    public static QueueExistenceChecker of(GroupCoordinatorService groups, CoordinatorTopic offsets) {
+        return new QueueExistenceChecker(
+                offsets::locate,
+                queue -> ShareGroupService.describe(groups, queue).thenApply(QueueExistenceChecker::absence));
+    }
+
+    private static Optional<Failure> absence(GroupReply reply) {
+        return reply instanceof GroupReply.Refused refused ? Optional.of(refused.failure()) : Optional.empty();
+    }
+}

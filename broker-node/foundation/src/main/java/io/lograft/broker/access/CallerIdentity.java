@@ -1,0 +1,84 @@
+package io.lograft.broker.access;
+
+import io.lograft.access.Names;
+import io.lograft.access.StoredPassword;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * The principal (a user or a broker) at the other end of a connection or call, and how it authenticated.
+ *
+ * @param host its IP address
+ * @param password the stored password that it authenticated with, so that changing the password ends the session
+ */
+public record CallerIdentity(String name, Proof proof, String host, long expiresMs, Optional<StoredPassword> password) {
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** The means of authentication. The names are stored with the patterns of groups. */
+    public enum Proof {
+        NONE,
+        CERTIFICATE,
+        PASSWORD,
+        TOKEN,
+        /** A Kerberos ticket. */
+        TICKET,
+        /** A broker's certificate, or its unverified claim where plaintext is allowed. */
+        BROKER
+    }
+
+    public CallerIdentity(String name, Proof proof, String host) {
+        this(name, proof, host, NEVER, Optional.empty());
+    }
+
+    public static CallerIdentity anonymous(String host) {
+        return new CallerIdentity(Names.ANONYMOUS, Proof.NONE, host);
+    }
+
+    public static CallerIdentity broker(int id, String host) {
+        return new CallerIdentity("broker-" + id, Proof.BROKER, host);
+    }
+
+    public static CallerIdentity of(StoredPassword password, String host) {
+        return new CallerIdentity(password.user(), Proof.PASSWORD, host, NEVER, Optional.of(password));
+    }
+
+    /** Reads what {@link #text} wrote; throws IllegalArgumentException. */
+    public static CallerIdentity parse(String text) {
+        String[] parts = text.split(" ", -1);
+        if (parts.length != 3) {
+            throw new IllegalArgumentException("'" + text + "' is not a valid identity");
+        }
+        return new CallerIdentity(
+                URLDecoder.decode(parts[2], StandardCharsets.UTF_8), Proof.valueOf(parts[0]), parts[1]);
+    }
+
+    /** Encodes the fields that authorization depends on as ASCII, for another broker. */
+    public String text() {
+        // A ticket has the permissions of a token, and brokers of version 0.3.0 know only TOKEN.
+        return (proof == Proof.TICKET ? Proof.TOKEN : proof) + " " + host + " "
+                + URLEncoder.encode(name, StandardCharsets.UTF_8);
+    }
+
+    public String principal() {
+        return Names.USER + name;
+    }
+
+    public boolean isAnonymous() {
+        return proof == Proof.NONE;
+    }
+
+    public boolean isBroker() {
+        return proof == Proof.BROKER;
+    }
+
+    public boolean isBroker(int id) {
+        return equals(broker(id, host));
+    }
+
+    /** Returns this identity with another host address. */
+    public CallerIdentity at(String address) {
+        return new CallerIdentity(name, proof, address, expiresMs, password);
+    }
+}

@@ -1,0 +1,96 @@
+package io.lograft.broker.access;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.metadata.command.Feature;
+import io.lograft.record.NamedProducerId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the {@code transactional-id} on which a named producer needs the right to write. Unlike other resources, a name
+ * is free until a stored ACL guards it:
+ *
+ * <ul>
+ *   <li>An ACL that spells a name out guards it against all users.
+ *   <li>An ACL that denies a prefix or {@code *} guards those names against its own users.
+ *   <li>An ACL that allows a prefix or {@code *} guards those names against all users. This waits for {@link
+ *       Feature#PRODUCER_NAMES_BY_USER}, since running producers may lack an ACL that they did not need before.
+ * </ul>
+ *
+ * Immutable and pure.
+ */
+public final class NamedProducerAcls {
+    private static final Resource ANY_NAME = Resource.transactionalId(Names.ANY);
+
+    private final AclEvaluator acls;
+    private final Map<Long, Resource> literalNames = new HashMap<>();
+    /** The ACLs about writing under a prefix or {@code *}. */
+    private final List<AccessRule> patterns = new ArrayList<>();
+
+    NamedProducerAcls(AclEvaluator acls, Stream<AccessRule> rules) {
+        this.acls = acls;
+        rules.filter(rule -> rule.resource().type() == Resource.Type.TRANSACTIONAL_ID)
+                .forEach(rule -> {
+                    if (!rule.isPrefix() && !rule.resource().equals(ANY_NAME)) {
+                        literalNames.put(NamedProducerId.of(rule.resource().name()), rule.resource());
+                    } else if (isStoredAndAboutWriting(rule)) {
+                        patterns.add(rule);
+                    }
+                });
+    }
+
+    private static boolean isStoredAndAboutWriting(AccessRule rule) {
+        return AclEvaluator.covers(rule, Operation.WRITE) && !BuiltInRoles.RULES.contains(rule);
+    }
+
+    /** Returns the resource to authorize, or empty if the name is free for this user. */
+    public Optional<Resource> guarding(CallerIdentity who, String name, int metadataVersion) {
+        Resource resource = Resource.transactionalId(name);
+        boolean isGuarded = literalNames.containsKey(NamedProducerId.of(name))
+                || acls.rulesAbout(resource)
+                        .filter(NamedProducerAcls::isStoredAndAboutWriting)
+                        .anyMatch(rule -> rule.isDeny()
+                                ? isFor(rule, who)
+                                : Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion));
+        return isGuarded ? Optional.of(resource) : Optional.empty();
+    }
+
+    /**
+     * Returns the resource to authorize for a batch that has only the hash of its producer's name, as sent by SDKs up
+     * to 0.2.0.
+     *
+     * <p>Prefixes cannot be matched against a hash. A user with a denied prefix is rejected, because the name might
+     * begin with it. A user with an allowed prefix passes: sequences are kept by user, so another name would harm no
+     * other user.
+     */
+    Optional<Resource> guarding(CallerIdentity who, long producerId, int metadataVersion) {
+        Resource known = literalNames.get(producerId);
+        if (known != null) {
+            return Optional.of(known);
+        }
+        List<AccessRule> own =
+                patterns.stream().filter(rule -> isFor(rule, who)).toList();
+        Optional<AccessRule> denial = own.stream()
+                .filter(rule -> rule.isDeny()
+                        && (!rule.isPrefix() || Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion)))
+                .findFirst();
+        if (denial.isPresent()) {
+            return Optional.of(Resource.transactionalId(
+                    denial.get().resource().name() + (denial.get().isPrefix() ? Names.ANY : "")));
+        }
+        boolean isEveryNameGuarded = Feature.PRODUCER_NAMES_BY_USER.isSupportedAt(metadataVersion)
+                && patterns.stream().anyMatch(rule -> !rule.isDeny() && !rule.isPrefix());
+        return isEveryNameGuarded && own.isEmpty() ? Optional.of(ANY_NAME) : Optional.empty();
+    }
+
+    private boolean isFor(AccessRule rule, CallerIdentity who) {
+        return acls.isFor(rule, who) && acls.isFrom(rule, who);
+    }
+}

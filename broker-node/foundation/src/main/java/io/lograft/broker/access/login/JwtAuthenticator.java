@@ -1,0 +1,106 @@
+package io.lograft.broker.access.login;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.source.JWKSource;
+import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
+import com.nimbusds.jose.jwk.source.RateLimitReachedException;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSKeySelector;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.lograft.access.Names;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import java.net.URL;
+import java.text.ParseException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Validates OAuth JSON Web Tokens against their issuer's published keys (JWKS), and returns the user. Blocks while it
+ * fetches the keys. Thread-safe.
+ */
+public final class JwtAuthenticator {
+    /**
+     * The validation settings. Issuer and audience are required, so that a token for another service is not accepted.
+     */
+    public record Settings(URL keys, String issuer, Set<String> audiences, String userClaim) {}
+
+    private static final int FETCH_MS_MAX = 3_000;
+    private static final int KEYS_BYTES_MAX = 1 << 20;
+    private static final long OUTAGE_MS_MAX = 3_600_000;
+
+    private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+    private final String userClaim;
+
+    public JwtAuthenticator(Settings settings) {
+        userClaim = settings.userClaim();
+        // Public keys only: with HS256 any client could sign by the published key.
+        Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
+        algorithms.addAll(JWSAlgorithm.Family.EC);
+        JWKSource<SecurityContext> published = JWKSourceBuilder.create(
+                        settings.keys(), new DefaultResourceRetriever(FETCH_MS_MAX, FETCH_MS_MAX, KEYS_BYTES_MAX))
+                .refreshAheadCache(false)
+                .outageTolerant(OUTAGE_MS_MAX)
+                .build();
+        JWSKeySelector<SecurityContext> usual = new JWSVerificationKeySelector<>(algorithms, published);
+        processor.setJWSKeySelector((header, context) -> EdwardsSignatures.isUsedBy(header)
+                ? EdwardsSignatures.keys(published, header)
+                : usual.selectJWSKeys(header, context));
+        processor.setJWSVerifierFactory(new EdwardsSignatures());
+        processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(
+                JOSEObjectType.JWT,
+                new JOSEObjectType("application/jwt"),
+                new JOSEObjectType("at+jwt"),
+                new JOSEObjectType("application/at+jwt"),
+                null));
+        processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
+                new HashSet<>(settings.audiences()),
+                new JWTClaimsSet.Builder().issuer(settings.issuer()).build(),
+                new HashSet<>(List.of("exp", userClaim)),
+                null));
+    }
+
+    /** Throws {@link RequestFailedException} with the cause. */
+    CallerIdentity identify(String token, String host) {
+        try {
+            JWTClaimsSet claims = processor.process(token, null);
+            String user = claims.getStringClaim(userClaim);
+            if (user == null || claims.getExpirationTime() == null) {
+                throw RequestFailedException.unauthenticated("the token is refused: it lacks exp or " + userClaim);
+            }
+            return new CallerIdentity(
+                    Names.checkUser(user),
+                    CallerIdentity.Proof.TOKEN,
+                    host,
+                    claims.getExpirationTime().toInstant().toEpochMilli(),
+                    Optional.empty());
+        } catch (RateLimitReachedException askedJustNow) {
+            throw new RequestFailedException(
+                    new Failure(
+                            ErrorCode.UNAVAILABLE,
+                            "the token's key is not among those that its issuer has named; the issuer is asked again within 30 s"));
+        } catch (KeySourceException outOfReach) {
+            throw new RequestFailedException(new Failure(
+                    ErrorCode.UNAVAILABLE,
+                    "the keys of the token's issuer cannot be fetched: " + outOfReach.getMessage()));
+        } catch (ParseException malformed) {
+            throw RequestFailedException.unauthenticated(
+                    "the token is not a JSON Web Token with a string in " + userClaim);
+        } catch (BadJOSEException | JOSEException | IllegalArgumentException refused) {
+            throw RequestFailedException.unauthenticated("the token is refused: " + refused.getMessage());
+        }
+    }
+}

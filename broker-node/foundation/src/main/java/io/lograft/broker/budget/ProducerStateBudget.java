@@ -1,0 +1,203 @@
+package io.lograft.broker.budget;
+
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.model.Failure;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
+
+/**
+ * Bounds the producer states of all logs of a broker. A state is what one replica remembers of one producer.
+ *
+ * <ol>
+ *   <li>From half of the budget on, idle producers expire ever sooner. All logs apply the same age, so the longest idle
+ *       go first.
+ *   <li>When the budget is full, each tenant may add only a few more, and leaders refuse its further new producers.
+ *   <li>A follower, or a log that is being opened, can refuse nothing. At one and a half times the budget, the logs
+ *       with the most states drop their oldest unnamed ones. Named ones go only if they alone would fill the heap.
+ * </ol>
+ *
+ * <p>Safe for use by several threads.
+ */
+public final class ProducerStateBudget {
+    /** A budget that counts nothing, for logs outside a broker. */
+    public static final ProducerStateBudget UNLIMITED = new ProducerStateBudget(Integer.MAX_VALUE, Duration.ZERO, 0);
+
+    /** A state takes 260 to 560 bytes, so a full budget is an eighth to about a quarter of the heap. */
+    private static final int HEAP_BYTES_PER_STATE = 2 << 10;
+
+    /** With more names than this allows, a broker may not be able to start. */
+    private static final int HEAP_BYTES_PER_NAME_MIN = 800;
+
+    private static final double SHORTENING_FROM = 0.5;
+    private static final double SHORTEST_FROM = 0.875;
+    private static final double NAMES_UP_TO = 1.125;
+    private static final double ADMITTED_UP_TO = 1.25;
+    private static final double KEPT_UP_TO = 1.5;
+    /** Names never take this part from the others, or a steady producer would get duplicates. */
+    private static final double UNNAMED_KEPT_MIN = 0.25;
+    /** A tenant may add the free reserve beyond the budget, divided by this. */
+    private static final int RESERVE_PARTS = 4;
+
+    private static final int USUAL_REPLICAS = 3;
+    private static final int TENANTS_MAX = 10_000;
+
+    /** How long a new producer's state must be retained. */
+    public enum StateRetention {
+        WHILE_IT_RETRIES,
+        UNTIL_EXPIRY
+    }
+
+    private final int statesMax;
+    private final double namesMax;
+    private final long idleMsMin;
+    private final LimitRejectionCounter refusals = new LimitRejectionCounter();
+    private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
+    private final AtomicLong states = new AtomicLong();
+    private final AtomicLong ledStates = new AtomicLong();
+    private final AtomicLong namedStates = new AtomicLong();
+
+    // These two are guarded by this object's monitor.
+    private final Map<Tenant, Integer> admittedWhileFull = new HashMap<>();
+    private long admittedSinceMs;
+
+    /** {@code idleMin} is for how long a producer may retry a batch. */
+    public ProducerStateBudget(int statesMax, Duration idleMin, long heapBytes) {
+        this.namesMax = Math.max(statesMax * KEPT_UP_TO, (double) heapBytes / HEAP_BYTES_PER_NAME_MIN);
+        this.statesMax = statesMax;
+        this.idleMsMin = idleMin.toMillis();
+    }
+
+    public static int statesOfHeap(long heapBytes) {
+        return Math.clamp(heapBytes / HEAP_BYTES_PER_STATE, 1, Integer.MAX_VALUE);
+    }
+
+    public int statesMax() {
+        return statesMax;
+    }
+
+    public long states() {
+        return states.get();
+    }
+
+    public long idleMsMin() {
+        return idleMsMin;
+    }
+
+    public LimitRejectionCounter refusals() {
+        return refusals;
+    }
+
+    /** Returns how long an idle producer is retained now. That is {@code expiryMs}, shortened as the budget fills. */
+    public long idleMsMax(long expiryMs) {
+        double pressure = ((double) states() / statesMax - SHORTENING_FROM) / (SHORTEST_FROM - SHORTENING_FROM);
+        if (pressure <= 0 || expiryMs <= idleMsMin) {
+            return expiryMs;
+        }
+        return Math.max(idleMsMin, (long) (expiryMs * StrictMath.pow((double) idleMsMin / expiryMs, pressure)));
+    }
+
+    /** Returns why a leader must reject a new producer of this client now, or empty if it may accept it. */
+    public Optional<Failure> refusal(Tenant tenant, String clientId, StateRetention stateRetention, long nowMs) {
+        // A new follower treats all producers in its leader's history as recent. That must not lock clients out.
+        long counted = Math.min(states(), USUAL_REPLICAS * ledStates.get());
+        long end = (long) (statesMax * (stateRetention == StateRetention.UNTIL_EXPIRY ? NAMES_UP_TO : ADMITTED_UP_TO));
+        if (counted < statesMax || takeFromReserve(tenant, end - counted, nowMs)) {
+            return Optional.empty();
+        }
+        return Optional.of(refusals.refuse(
+                ResourceLimitKind.PRODUCER_STATES,
+                "this broker has " + states() + " producer states, and takes no new producer of " + tenant
+                        + " (client id '" + ClientKey.shortened(clientId)
+                        + "') until some expire; reuse producers instead of creating new ones"));
+    }
+
+    private synchronized boolean takeFromReserve(Tenant tenant, long free, long nowMs) {
+        if (nowMs - admittedSinceMs >= idleMsMin
+                || admittedWhileFull.isEmpty()
+                || admittedWhileFull.size() >= TENANTS_MAX) {
+            admittedWhileFull.clear();
+            admittedSinceMs = nowMs;
+        }
+        if (admittedWhileFull.getOrDefault(tenant, 0) >= free / RESERVE_PARTS) {
+            return false;
+        }
+        admittedWhileFull.merge(tenant, 1, Integer::sum);
+        return true;
+    }
+
+    /** An account without states. The caller closes it. */
+    public Account open() {
+        Account account = new Account();
+        if (statesMax < Integer.MAX_VALUE) {
+            accounts.add(account);
+        }
+        return account;
+    }
+
+    /** The states of one log. For one thread at a time. Once it is closed, it counts nothing. */
+    public final class Account implements AutoCloseable {
+        private volatile int count;
+        private volatile int namedCount;
+        private boolean isLed;
+
+        public void count(int now) {
+            if (now != count && accounts.contains(this)) {
+                states.addAndGet(now - count);
+                ledStates.addAndGet(isLed ? now - count : 0);
+                count = now;
+            }
+        }
+
+        /** Sets how many of the counted states belong to named producers. */
+        public void countNamed(int now) {
+            if (now != namedCount && accounts.contains(this)) {
+                namedStates.addAndGet(now - namedCount);
+                namedCount = now;
+            }
+        }
+
+        public void lead() {
+            ledStates.addAndGet(isLed ? 0 : count);
+            isLed = true;
+        }
+
+        public void follow() {
+            ledStates.addAndGet(isLed ? -count : 0);
+            isLed = false;
+        }
+
+        /** True if this log has to drop unnamed producers. */
+        public boolean isOverflowing() {
+            long named = namedStates.get();
+            double keptMax = Math.max(statesMax * KEPT_UP_TO - named, statesMax * UNNAMED_KEPT_MIN);
+            return states() - named > keptMax && exceeds(keptMax, account -> account.count - account.namedCount);
+        }
+
+        public boolean isOverflowingWithNames() {
+            return namedStates.get() > namesMax && exceeds(namesMax, account -> account.namedCount);
+        }
+
+        /** True if the broker would have too many even if no log had more than this one. */
+        private boolean exceeds(double keptMax, ToLongFunction<Account> counts) {
+            long own = counts.applyAsLong(this);
+            return own * accounts.size() > keptMax
+                    && accounts.stream()
+                                    .mapToLong(other -> Math.min(counts.applyAsLong(other), own))
+                                    .sum()
+                            > keptMax;
+        }
+
+        @Override
+        public void close() {
+            count(0);
+            countNamed(0);
+            accounts.remove(this);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.lograft.broker.budget;
+
+import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+
+/** The resource limits for which a broker may reject or close a connection or a call. */
+public enum ResourceLimitKind {
+    CONNECTIONS(NetworkSettingTable.CONNECTIONS_MAX.key()),
+    CONNECTIONS_OF_ADDRESS(NetworkSettingTable.CONNECTIONS_PER_IP.key()),
+    NEW_CONNECTIONS("new-connections"),
+    HTTP_CONNECTIONS("http-connections"),
+    HTTP_RESPONSES("http-responses"),
+    SIGN_IN_TIME("sign-in-time"),
+    OPEN_CALLS("open-calls"),
+    REQUEST_TIME("request-time"),
+    REQUEST_MEMORY("request-memory"),
+    QUEUED_REQUESTS("queued-requests"),
+    RESPONSE_MEMORY("response-memory"),
+    RELAYED_RESPONSES("relayed-responses"),
+    UNVERIFIED_BROKERS("unverified-brokers"),
+    METADATA_WATCHES("metadata-watches"),
+    PUBLISH_CALLS("publish-calls"),
+    PUBLISH_STREAMS("publish-streams"),
+    FETCH_CALLS("fetch-calls"),
+    SUBSCRIBE_STREAMS("subscribe-streams"),
+    READ_MEMORY("read-memory"),
+    REGISTRY_CONNECTIONS("registry-connections"),
+    REST_CONNECTIONS("rest-connections"),
+    GROUP_STATE(GroupSettingTable.STATE_BYTES_MAX.key()),
+    PRODUCER_STATES(RecordSettingTable.PRODUCER_STATES_MAX.key()),
+    PRODUCER_OVERFLOW("producer-overflow");
+
+    private final String label;
+
+    ResourceLimitKind(String label) {
+        this.label = label;
+    }
+
+    /** The name in messages, in metrics and in the manual: that of the setting, if there is one. */
+    public String label() {
+        return label;
+    }
+
+    /** Returns the failure for a refusal by this limit. Clients up to 0.5.0 look for the end of its message. */
+    public Failure failure(String why) {
+        return new Failure(ErrorCode.BUSY, why + " (limit " + label + ")").withLimit(label);
+    }
+}

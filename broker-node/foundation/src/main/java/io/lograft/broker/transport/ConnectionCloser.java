@@ -1,0 +1,28 @@
+package io.lograft.broker.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.concurrent.TimeUnit;
+
+/** Closes connections at the socket level, because gRPC would wait forever for their streams to end. Thread-safe. */
+final class ConnectionCloser {
+    /** The time that calls in flight get to finish, while brokers also reconnect to each other. */
+    private static final long GRACE_MS = 5_000;
+
+    private ConnectionCloser() {}
+
+    /** Starts a graceful close, so that gRPC sends new calls elsewhere, and forces it after the grace period. */
+    static void closeGracefully(Channel connection) {
+        connection.close();
+        connection.eventLoop().schedule(() -> closeNow(connection), GRACE_MS, TimeUnit.MILLISECONDS);
+    }
+
+    static void closeNow(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        if (first == null) {
+            connection.close();
+        } else {
+            first.close();
+        }
+    }
+}

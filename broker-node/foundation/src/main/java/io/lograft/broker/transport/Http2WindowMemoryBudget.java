@@ -1,0 +1,76 @@
+package io.lograft.broker.transport;
+
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantFairSharePool;
+import io.lograft.client.transport.Http2WindowTuner;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Limits the memory by which HTTP/2 flow-control windows may grow, for streams that the broker may leave unread.
+ * Thread-safe.
+ */
+final class Http2WindowMemoryBudget {
+    private static final Tenant RELAYS = new Tenant("relayed streams");
+
+    private final TenantFairSharePool pool =
+            new TenantFairSharePool(MemoryBudgetCategory.GROWN_WINDOWS.bytesOfThisProcess());
+
+    /** Returns the account for one connection's requests. Its tenant is looked up when a window first grows. */
+    Http2WindowTuner.Memory ofConnection(Supplier<Tenant> tenant) {
+        return new Leased(tenant);
+    }
+
+    /**
+     * Returns the account for the responses of relayed calls. HTTP/2 does not report when the rest of an ended stream
+     * is read, so that stays charged until no relayed stream is waiting for its client.
+     */
+    Http2WindowTuner.Memory ofRelays(TenantFairSharePool waitingStreams, ScheduledExecutorService timers) {
+        return new Leased(() -> RELAYS) {
+            @Override
+            public void releaseUnread(long bytes) {
+                if (waitingStreams.held() == 0) {
+                    release(bytes);
+                } else {
+                    timers.schedule(() -> releaseUnread(bytes), RelayedStreamMemory.GRACE_MS, TimeUnit.MILLISECONDS);
+                }
+            }
+        };
+    }
+
+    /** Has a lease only while it holds something, so it needs no closing. */
+    private class Leased implements Http2WindowTuner.Memory {
+        private final Supplier<Tenant> tenant;
+        private TenantFairSharePool.Lease lease;
+        private long heldBytes;
+
+        private Leased(Supplier<Tenant> tenant) {
+            this.tenant = tenant;
+        }
+
+        @Override
+        public synchronized boolean tryTake(long bytes) {
+            if (heldBytes == 0) {
+                lease = pool.lease(tenant.get());
+            }
+            boolean isTaken = lease.tryTake(bytes);
+            count(isTaken ? bytes : 0);
+            return isTaken;
+        }
+
+        @Override
+        public synchronized void release(long bytes) {
+            lease.release(bytes);
+            count(-bytes);
+        }
+
+        private void count(long change) {
+            heldBytes += change;
+            if (heldBytes == 0) {
+                lease.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.lograft.broker.console;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The URL and form parameters of a web console request, with filtering and paging of lists. A malformed parameter
+ * causes an IllegalArgumentException that names it.
+ */
+record ConsoleQueryParameters(Map<String, String> values) {
+    private static final int PAGE_ROWS = 50;
+
+    /** Parses the part of a URL behind the question mark, or the body of a form. */
+    static ConsoleQueryParameters parse(String raw) {
+        Map<String, String> values = new HashMap<>();
+        for (String pair : raw.split("&", -1)) {
+            int equals = pair.indexOf('=');
+            if (equals > 0) {
+                values.put(
+                        pair.substring(0, equals),
+                        URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+            }
+        }
+        return new ConsoleQueryParameters(values);
+    }
+
+    /** Returns a parameter, or an empty string if it is missing. */
+    String text(String name) {
+        return values.getOrDefault(name, "");
+    }
+
+    String required(String name) {
+        if (text(name).isBlank()) {
+            throw new IllegalArgumentException(name + " is missing");
+        }
+        return text(name);
+    }
+
+    /** Returns a positive integer parameter, or the default if it is missing. */
+    int count(String name, int otherwise) {
+        long count = number(name, 1);
+        if (count < 1 || count > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(name + " is " + count + ", not between 1 and " + Integer.MAX_VALUE);
+        }
+        return text(name).isEmpty() ? otherwise : (int) count;
+    }
+
+    /** The number of a broker or a partition. */
+    int id(String name) {
+        long id = number(name);
+        if (id < 0 || id > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(name + " is " + id + ", not between 0 and " + Integer.MAX_VALUE);
+        }
+        return (int) id;
+    }
+
+    /** Lines such as {@code name=value}. Empty lines are ignored. */
+    List<Map.Entry<String, String>> pairs(String name) {
+        return text(name)
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> {
+                    int equals = line.indexOf('=');
+                    if (equals < 1) {
+                        throw new IllegalArgumentException(name + " has the line '" + line + "', not name=value");
+                    }
+                    return Map.entry(line.substring(0, equals).strip(), line.substring(equals + 1));
+                })
+                .toList();
+    }
+
+    long number(String name) {
+        try {
+            return Long.parseLong(text(name).strip());
+        } catch (NumberFormatException wrong) {
+            throw new IllegalArgumentException(name + " is '" + text(name) + "', not a whole number", wrong);
+        }
+    }
+
+    long number(String name, long otherwise) {
+        return text(name).isEmpty() ? otherwise : number(name);
+    }
+
+    /** Returns whether a name contains the parameter "filter", ignoring case. */
+    boolean matchesFilter(String name) {
+        return name.toLowerCase(Locale.ROOT).contains(text("filter").toLowerCase(Locale.ROOT));
+    }
+
+    /** One page of a list, with the number of rows and of pages in all. */
+    record Paged<R>(int total, int page, int pages, List<R> rows) {}
+
+    /** The page that is asked for. */
+    <T, R> Paged<R> page(List<T> all, Function<T, R> row) {
+        return new Paged<>(
+                all.size(),
+                pageOf(all),
+                pages(all),
+                onPage(all).stream().map(row).toList());
+    }
+
+    <T> List<T> onPage(List<T> all) {
+        int from = (pageOf(all) - 1) * PAGE_ROWS;
+        return all.subList(from, Math.min(all.size(), from + PAGE_ROWS));
+    }
+
+    private int pageOf(List<?> all) {
+        return Math.clamp(number("page", 1), 1, pages(all));
+    }
+
+    private static int pages(List<?> all) {
+        return Math.max(1, Math.ceilDiv(all.size(), PAGE_ROWS));
+    }
+}

@@ -1,0 +1,111 @@
+package io.lograft.broker.console;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.console.ConsoleQueryParameters.Paged;
+import io.lograft.broker.report.Finding;
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.QueueFindings;
+import io.lograft.broker.report.QueueJson;
+import io.lograft.broker.report.QueueTextFormatter;
+import io.lograft.broker.report.UnfinishedQueueRecord;
+import io.lograft.client.LograftException;
+import io.lograft.client.group.GroupListing;
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.client.queue.Queues;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Builds the JSON for the web console's queue pages. */
+record ConsoleQueuePages(ConsoleRequest visit) {
+    /**
+     * Limits the search for a topic's queues. Only a queue's description names its topics, and each costs requests to
+     * its coordinator and leaders.
+     */
+    private static final int SEARCHED_MAX = 100;
+
+    record QueueList(@Json.Flat Paged<QueueJson.ListedQueue> page, Optional<String> denial) {}
+
+    record QueuesOfTopic(List<QueueJson.QueueInTopic> rows, int unknownCount) {}
+
+    record QueuePage(
+            @Json.Flat QueueJson.QueueSummary summary,
+            @Json.Flat Paged<QueueJson.QueuePartition> page,
+            String rules,
+            List<Finding.Advice> findings,
+            List<BlockedRecordRow> holdups,
+            boolean mayReadLetters,
+            QueueDenials denials) {}
+
+    record BlockedRecordRow(@Json.Flat QueueJson.HeldRecord held, Optional<String> shownKey, String waitsFor) {}
+
+    record QueueDenials(Optional<String> read, Optional<String> configure, Optional<String> delete) {}
+
+    /** Only the queues of one page are described. */
+    QueueList list() {
+        Queues queues = visit.cluster().queues();
+        List<GroupListing> listed = queues.list().stream()
+                .filter(queue -> visit.query().matchesFilter(queue.groupId()))
+                .toList();
+        return new QueueList(visit.query().page(listed, queue -> QueueJson.listed(queues, queue)), visit.denial());
+    }
+
+    /** The queues that read a topic, with their backlog in it. */
+    QueuesOfTopic ofTopic() {
+        String topic = visit.query().required("topic");
+        Queues queues = visit.cluster().queues();
+        List<GroupListing> all = queues.list();
+        List<QueueJson.QueueInTopic> rows = new ArrayList<>();
+        int unknownCount = Math.max(0, all.size() - SEARCHED_MAX);
+        for (GroupListing listed : all.subList(0, all.size() - unknownCount)) {
+            try {
+                QueueDescription queue = queues.describe(listed.groupId());
+                if (queue.topics().contains(topic)) {
+                    rows.add(QueueJson.inTopic(queue, topic));
+                }
+            } catch (LograftException unknown) {
+                unknownCount++;
+            }
+        }
+        return new QueuesOfTopic(rows, unknownCount);
+    }
+
+    QueuePage queue() {
+        QueueDescription queue = describe(visit.query().required("queue"));
+        long nowMs = System.currentTimeMillis();
+        Resource resource = Resource.group(queue.name());
+        return new QueuePage(
+                QueueJson.summary(queue),
+                visit.query().page(queue.partitions(), QueueJson::partition),
+                QueueTextFormatter.rules(queue),
+                Finding.json(QueueFindings.of(queue, nowMs)),
+                UnfinishedQueueRecord.worst(queue).stream()
+                        .map(holdup -> blockedRecordRow(holdup, nowMs))
+                        .toList(),
+                QueueTextFormatter.deadLetterTopic(queue)
+                        .filter(topic -> visit.caller().may(Operation.READ, Resource.topic(topic)))
+                        .isPresent(),
+                new QueueDenials(
+                        visit.denial(Operation.READ, resource),
+                        visit.denial(Operation.ALTER_CONFIGS, resource),
+                        visit.denial(Operation.DELETE, resource)));
+    }
+
+    /**
+     * Describes a queue with its blocked records. Keys are data, so a user who may not read the topics gets only the
+     * counts.
+     */
+    private QueueDescription describe(String name) {
+        Queues queues = visit.cluster().queues();
+        QueueDescription described = queues.describe(name);
+        boolean mayRead = described.topics().stream()
+                .allMatch(topic -> visit.caller().may(Operation.READ, Resource.topic(topic)));
+        return mayRead && described.lag() > 0 ? queues.explain(name) : described;
+    }
+
+    private static BlockedRecordRow blockedRecordRow(UnfinishedQueueRecord holdup, long nowMs) {
+        return new BlockedRecordRow(
+                QueueJson.heldRecord(holdup), holdup.held().key().map(QueueTextFormatter::key), holdup.waitsFor(nowMs));
+    }
+}

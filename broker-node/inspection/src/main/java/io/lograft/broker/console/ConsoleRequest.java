@@ -1,0 +1,41 @@
+package io.lograft.broker.console;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.client.Admin;
+import io.lograft.client.Lograft;
+import java.util.Optional;
+
+/**
+ * A request to the web console's JSON API, with its caller.
+ *
+ * @param query the parameters of the URL and of a form in the body
+ * @param cluster calls the brokers on the caller's behalf, so that they check the caller's permissions
+ * @param mayChange false if the console accepts no changes from this browser
+ */
+record ConsoleRequest(ConsoleQueryParameters query, Caller caller, Lograft cluster, boolean mayChange) {
+
+    Admin admin() {
+        return cluster.admin();
+    }
+
+    /**
+     * Returns why a button is disabled, or empty if it is not. This is only for display: the brokers authorize the
+     * change itself.
+     */
+    Optional<String> denial(Operation operation, Resource resource) {
+        if (!mayChange) {
+            return denial();
+        }
+        Operation named = operation == Operation.ALTER_ACCESS ? Operation.ALTER : operation;
+        return caller.may(operation, resource)
+                ? Optional.empty()
+                : Optional.of("you need the right to " + named.word() + " " + resource);
+    }
+
+    /** Returns why a button is disabled whose resource the user has yet to name, or empty if it is not. */
+    Optional<String> denial() {
+        return mayChange ? Optional.empty() : Optional.of(ConsoleAccessPolicy.CHANGES_DENIED_MESSAGE);
+    }
+}

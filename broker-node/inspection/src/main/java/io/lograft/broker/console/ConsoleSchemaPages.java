@@ -1,0 +1,84 @@
+package io.lograft.broker.console;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import io.lograft.model.SchemaVersion;
+import java.util.List;
+import java.util.Map;
+
+/** Builds the JSON for the web console's schema registry pages. The registry omits what the user may not see. */
+record ConsoleSchemaPages(SchemaAdmin schemas, ConsoleQueryParameters query) {
+    record SubjectList(@Json.Flat ConsoleQueryParameters.Paged<SchemaRow> page) {}
+
+    record SchemaRow(String subject, int version, int id, String type, boolean isDeleted, List<SchemaLink> references) {
+        static SchemaRow of(SchemaVersion version) {
+            return new SchemaRow(
+                    version.subject(),
+                    version.version(),
+                    version.id(),
+                    version.definition().type(),
+                    version.isDeleted(),
+                    version.definition().references().stream()
+                            .map(one -> SchemaLink.of(one, version.subject()))
+                            .toList());
+        }
+    }
+
+    /** A reference, with the context of its subject. */
+    record SchemaLink(String name, String subject, int version) {
+        static SchemaLink of(SchemaReference reference, String referrer) {
+            SubjectName subject = SubjectName.parse(
+                    reference.subject(), SubjectName.parse(referrer).context());
+            return new SchemaLink(reference.name(), subject.toString(), reference.version());
+        }
+    }
+
+    record SchemaText(int version, String type, String text) {}
+
+    /** {@code against} is the shown version itself if there is no other to compare with. */
+    record SubjectPage(
+            String compatibility,
+            String mode,
+            @Json.Flat ConsoleQueryParameters.Paged<SchemaRow> page,
+            SchemaText shown,
+            SchemaText against) {}
+
+    SubjectList list() {
+        SchemaAdmin.Listing listing =
+                query.text("show").equals("all") ? SchemaAdmin.Listing.WITH_DELETED : SchemaAdmin.Listing.LIVE;
+        return new SubjectList(query.page(
+                schemas.subjects(listing).stream()
+                        .filter(latest -> query.matchesFilter(latest.subject()))
+                        .toList(),
+                SchemaRow::of));
+    }
+
+    /** Builds a subject's page, which by default compares the newest version with the previous one. */
+    SubjectPage subject() {
+        String subject = query.required("subject");
+        List<SchemaVersion> newestFirst =
+                schemas.versions(subject, SchemaAdmin.Listing.WITH_DELETED).reversed();
+        int shown = query.count("version", newestFirst.getFirst().version());
+        int before = newestFirst.stream()
+                .map(SchemaVersion::version)
+                .filter(number -> number < shown)
+                .findFirst()
+                .orElse(shown);
+        Map<String, String> settings = schemas.config(subject).effective();
+        return new SubjectPage(
+                settings.get(SubjectSettings.COMPATIBILITY),
+                settings.get(SubjectSettings.MODE),
+                query.page(newestFirst, SchemaRow::of),
+                text(subject, shown),
+                text(subject, query.count("against", before)));
+    }
+
+    private SchemaText text(String subject, int version) {
+        SchemaDefinition definition = schemas.version(subject, version).definition();
+        return new SchemaText(version, definition.type(), definition.text());
+    }
+}

@@ -1,0 +1,67 @@
+package io.lograft.broker.dump;
+
+/**
+ * The options of {@code log dump}.
+ *
+ * @param path absolute
+ * @param isVerifying checks everything, and shows the problems instead of the content
+ * @param fromOffset the first offset that is shown or checked
+ * @param toOffset the last one
+ * @param showsRecords shows batches with their records
+ * @param isJson prints one JSON document a line instead of text
+ * @param isCompacted allows gaps between batches, even if the log is not marked as compacted
+ */
+public record LogDumpOptions(
+        String path,
+        boolean isVerifying,
+        long fromOffset,
+        long toOffset,
+        boolean showsRecords,
+        boolean isJson,
+        boolean isCompacted) {
+    static final LogDumpOptions DEFAULTS = new LogDumpOptions("", false, 0, Long.MAX_VALUE, false, false, false);
+
+    public LogDumpOptions {
+        if (fromOffset < 0 || toOffset < fromOffset) {
+            throw new IllegalArgumentException("--from " + fromOffset + " --to " + toOffset
+                    + ": offsets are at least 0, and the second is not below the first");
+        }
+    }
+
+    LogDumpOptions withPath(String newPath) {
+        return new LogDumpOptions(newPath, isVerifying, fromOffset, toOffset, showsRecords, isJson, isCompacted);
+    }
+
+    LogDumpOptions verifying() {
+        return new LogDumpOptions(path, true, fromOffset, toOffset, showsRecords, isJson, isCompacted);
+    }
+
+    LogDumpOptions withRecords() {
+        return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, true, isJson, isCompacted);
+    }
+
+    LogDumpOptions withRange(long from, long to) {
+        return new LogDumpOptions(path, isVerifying, from, to, showsRecords, isJson, isCompacted);
+    }
+
+    LogDumpOptions asJson() {
+        return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, showsRecords, true, isCompacted);
+    }
+
+    LogDumpOptions compacted() {
+        return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, showsRecords, isJson, true);
+    }
+
+    /** True where entries and batches are printed; a check prints them only where records are asked for. */
+    boolean showsContent() {
+        return !isVerifying || showsRecords;
+    }
+
+    boolean isInRange(long firstOffset, long lastOffset) {
+        return lastOffset >= fromOffset && firstOffset <= toOffset;
+    }
+
+    boolean hasRange() {
+        return fromOffset > 0 || toOffset < Long.MAX_VALUE;
+    }
+}

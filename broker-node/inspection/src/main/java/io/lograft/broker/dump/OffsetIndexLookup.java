@@ -1,0 +1,42 @@
+package io.lograft.broker.dump;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Looks up in a segment's offset index the position from which {@code log dump} scans for an offset. Without an index,
+ * that is the start of the file.
+ */
+final class OffsetIndexLookup implements Closeable {
+    private final Optional<IndexEntryCursor> index;
+
+    private OffsetIndexLookup(Optional<IndexEntryCursor> index) {
+        this.index = index;
+    }
+
+    static OffsetIndexLookup open(String logPath) throws IOException {
+        String stem = LogFileNames.stem(logPath);
+        return new OffsetIndexLookup(
+                IndexEntryCursor.open(stem + LogFileNames.OFFSET_INDEX, IndexEntryCursor.OFFSET_ENTRY_BYTES));
+    }
+
+    /** Position of a batch that ends at or before the offset, by the index; 0 where it says nothing. */
+    long positionOf(long offset, long base) throws IOException {
+        long position = 0;
+        while (index.isPresent()
+                && offset > base
+                && index.get().next()
+                && base + index.get().key() <= offset) {
+            position = Integer.toUnsignedLong(index.get().value());
+        }
+        return position;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (index.isPresent()) {
+            index.get().close();
+        }
+    }
+}

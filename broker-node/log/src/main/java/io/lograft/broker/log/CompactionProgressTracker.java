@@ -1,0 +1,129 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.CompactionSegmentInfo;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.io.FileDeletionTask;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Tracks how far a log is compacted, and swaps compacted segments in. Owned by the partition loop. */
+final class CompactionProgressTracker {
+    private final PartitionFiles files;
+    private CompactionCheckpoint checkpoint;
+    private long nextHorizonMs;
+    private long truncationsBefore;
+    private long markersGoneBelow;
+    /** Whether the renames of a compacted segment are not yet durable. */
+    private boolean hasUnsyncedRenames;
+
+    /** With a damaged or deleted checkpoint, any tombstone below the log end is taken to be gone. */
+    CompactionProgressTracker(PartitionFiles files, long logEndOffset) throws IOException {
+        this.files = files;
+        this.checkpoint =
+                files.readCompaction().orElse(CompactionCheckpoint.NOTHING.withTombstonesGoneBelow(logEndOffset));
+        // Logs compacted by the first version have no stored horizon. The next run computes it.
+        this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
+    }
+
+    Optional<CompactionPolicy.Plan> plan(List<SegmentView> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
+        if (!cleanup.compacts()) {
+            return Optional.empty();
+        }
+        List<CompactionSegmentInfo> shapes =
+                sealed.stream().map(Compaction::shapeOf).toList();
+        return Optional.of(CompactionPolicy.plan(shapes, stableEnd, checkpoint.cleanedTo(), cleanup.compaction(), nowMs)
+                .orOnceTombstonesMayGo(nextHorizonMs, nowMs));
+    }
+
+    /**
+     * Swaps in a compacted segment. Returns false and changes nothing if the segments that it replaces are no longer in
+     * the log.
+     */
+    boolean swapIn(
+            Compaction.Replacement replacement, List<Segment> segments, List<FileDeletionTask> discarded, long nowMs)
+            throws IOException {
+        List<Segment> old = replacement.old();
+        int first = segments.indexOf(old.getFirst());
+        int end = first + old.size();
+        if (first < 0 || end >= segments.size() || !segments.subList(first, end).equals(old)) {
+            return false;
+        }
+        // The checkpoint has to record the loss of tombstones before the swap removes them.
+        store(checkpoint.withTombstonesGoneBelow(replacement.tombstonesGoneBelow()));
+        markersGoneBelow = Math.max(markersGoneBelow, replacement.markersGoneBelow());
+        Segment placed = replacement.swapIn(nowMs);
+        placed.lastAppendAt(old.getLast().retained().lastAppendMs());
+        hasUnsyncedRenames = true;
+        for (Segment segment : old) {
+            discarded.add(() -> segment.files().deleteDiscarded(PartitionFiles.REPLACED_SUFFIX));
+        }
+        segments.subList(first, end).clear();
+        segments.add(first, placed);
+        return true;
+    }
+
+    /** A compaction begins, at this count of truncations. */
+    void begin(long truncations) {
+        truncationsBefore = truncations;
+    }
+
+    /** A compaction has finished; where the log was truncated meanwhile it may have to be done again. */
+    void compacted(Compaction.Result result, long truncations) throws IOException {
+        if (checkpoint.equals(CompactionCheckpoint.NOTHING)) {
+            // The checkpoint comes first, because a horizon without one is taken for damage.
+            files.writeCompaction(checkpoint);
+        }
+        if (result.nextHorizonMs() != nextHorizonMs || checkpoint.cleanedTo() == 0) {
+            files.writeTombstoneHorizon(result.nextHorizonMs());
+            nextHorizonMs = result.nextHorizonMs();
+        }
+        long cleanedTo = result.cleanedTo();
+        store(checkpoint.cleanedTo(truncations == truncationsBefore ? cleanedTo : 0));
+    }
+
+    CompactionCheckpoint checkpoint() {
+        return checkpoint;
+    }
+
+    long markersGoneBelow() {
+        return markersGoneBelow;
+    }
+
+    boolean hasUnsyncedRenames() {
+        return hasUnsyncedRenames;
+    }
+
+    /**
+     * Makes pending renames durable. Must be called before other segments are added or removed, because until then a
+     * recovery may repeat the swap.
+     */
+    void syncRenames() throws IOException {
+        if (hasUnsyncedRenames) {
+            files.store().syncDirectory(files.directory());
+            hasUnsyncedRenames = false;
+        }
+    }
+
+    void beginTruncation(long endOffset) throws IOException {
+        beginTruncation(endOffset, 0);
+    }
+
+    /**
+     * Prepares for a truncation to this offset, after which the log is refilled by a leader that lacks tombstones below
+     * {@code tombstonesGoneBelow}.
+     */
+    void beginTruncation(long endOffset, long tombstonesGoneBelow) throws IOException {
+        syncRenames();
+        store(checkpoint.truncatedTo(endOffset).withTombstonesGoneBelow(tombstonesGoneBelow));
+    }
+
+    private void store(CompactionCheckpoint next) throws IOException {
+        if (!next.equals(checkpoint)) {
+            files.writeCompaction(next);
+            checkpoint = next;
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.io.FileDeletionTask;
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Tracks a log's start offset, and how much of it is durable. After a truncation, the log directory's checkpoints are
+ * valid only up to the truncation point, until they are rewritten. Owned by the partition loop.
+ */
+final class LogStartOffsetTracker {
+    private final PartitionFiles files;
+    private final ProducerStateBudget producerBudget;
+    private long offset;
+    private long recorded;
+    private boolean hasTruncationPoint;
+    /** Whether the truncation point's file is deleted, but a power failure might bring it back. */
+    private boolean isDeletionUnsynced;
+
+    private boolean hasLostProducers;
+
+    LogStartOffsetTracker(PartitionFiles files, LogRecovery.Opened opened, ProducerStateBudget producerBudget)
+            throws IOException {
+        this.files = files;
+        this.producerBudget = producerBudget;
+        this.offset = opened.logStartOffset();
+        this.recorded = opened.recordedLogStart();
+        this.hasTruncationPoint = opened.hasTruncationPoint();
+        this.hasLostProducers = files.hasLostProducers();
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    void moveTo(long newOffset) {
+        offset = newOffset;
+    }
+
+    boolean hasLostProducers() {
+        return hasLostProducers;
+    }
+
+    /** The log starts over here, with its leader's producer states. */
+    void startedOver(long newOffset) throws IOException {
+        offset = newOffset;
+        if (hasLostProducers) {
+            files.deleteLostProducers();
+            hasLostProducers = false;
+        }
+    }
+
+    /**
+     * Takes the segments wholly below the log start out of the log, once they are flushed and a snapshot has their
+     * producer states; until then the caller has to retry. False if nothing was taken out.
+     */
+    boolean drop(List<Segment> segments, LogFlushTracker ledger, List<FileDeletionTask> discarded) throws IOException {
+        int kept = segments.size() - 1;
+        while (kept > 0 && segments.get(kept).baseOffset() > offset) {
+            kept--;
+        }
+        long base = segments.get(kept).baseOffset();
+        if (kept == 0 || !ledger.isDurableBelow(base) || !keepProducers(ledger, segments, base)) {
+            return false;
+        }
+        for (int i = 0; i < kept; i++) {
+            Segment dropped = segments.removeFirst();
+            ledger.forget(dropped);
+            dropped.discard(PartitionFiles.DISCARDED_SUFFIX);
+            discarded.add(new Dropped(dropped));
+        }
+        ledger.startsAt(base);
+        return true;
+    }
+
+    /** The files of a segment that retention or a deletion of records took out of the log. */
+    private record Dropped(Segment segment) implements FileDeletionTask {
+        @Override
+        public void run() throws IOException {
+            segment.files().deleteDiscarded(PartitionFiles.DISCARDED_SUFFIX);
+        }
+
+        @Override
+        public long recordBytes() {
+            return segment.sizeBytes();
+        }
+    }
+
+    /** Ensures that a producer snapshot exists at a segment's base offset, for a restart without the records below. */
+    private boolean keepProducers(LogFlushTracker ledger, List<Segment> segments, long base) throws IOException {
+        try {
+            if (!ledger.keepSnapshot(base)) {
+                long nowMs = segments.getFirst().retained().lastAppendMs();
+                ProducerStates known = ProducerReplay.statesAt(files, segments, producerBudget, base, nowMs);
+                files.writeSnapshot(base, ProducerSnapshot.encode(known.entries()));
+            }
+            return true;
+        } catch (DiskFullException full) {
+            return false;
+        }
+    }
+
+    /** Returns the durable log start. After a restart, the log starts there or later. */
+    long recorded() {
+        return recorded;
+    }
+
+    /** Records durably that the checkpoints do not count beyond this offset. */
+    void beginTruncation(long point) throws IOException {
+        files.writeTruncationPoint(point);
+        hasTruncationPoint = true;
+        recorded = Math.min(recorded, point);
+    }
+
+    boolean blocksToCheckpoint(long startOffset) {
+        return startOffset > recorded && (hasTruncationPoint || isDeletionUnsynced);
+    }
+
+    /** A checkpoint was written durably since the last truncation, with this log start. */
+    void checkpointed(long startOffset) throws IOException {
+        if (hasTruncationPoint) {
+            files.deleteTruncationPoint();
+            hasTruncationPoint = false;
+            isDeletionUnsynced = true;
+        }
+        if (startOffset > recorded && isDeletionUnsynced) {
+            files.store().syncDirectory(files.directory());
+            isDeletionUnsynced = false;
+        }
+        recorded = Math.max(recorded, startOffset);
+    }
+}

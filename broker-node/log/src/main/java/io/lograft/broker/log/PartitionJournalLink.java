@@ -1,0 +1,138 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.journal.JournalEntry;
+import io.lograft.broker.log.journal.JournalWrite;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
+import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.model.PartitionId;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Connects one partition's log to the write-ahead journal of its log directory. Only the active segment may have a
+ * {@link JournaledSegmentMark}, and only appends to it are journaled. Any other change to a segment happens after its
+ * mark is deleted:
+ *
+ * <ul>
+ *   <li>A truncation, a start-over and a clean close call {@link #detach} first.
+ *   <li>Retention and compaction wait for the flush round that fsyncs the closed segment and deletes its mark.
+ * </ul>
+ *
+ * <p>Owned by: partition loop.
+ */
+final class PartitionJournalLink {
+    /**
+     * A larger round forces its segment, so that bulk writes reach the disk once. A full batch of Kafka's default size
+     * is larger.
+     */
+    static final int ROUND_BYTES_MAX = 12 << 10;
+
+    /**
+     * What a round does to the marks once it has forced the segments.
+     *
+     * @param ending null if no mark is deleted
+     * @param beginning null if none is made
+     * @param journal null if none is made
+     */
+    record Change(JournaledSegmentMark ending, JournaledSegmentMark beginning, WriteAheadJournal journal) {
+        static final Change NONE = new Change(null, null, null);
+
+        /**
+         * Deletes and creates the marks, and returns true if a new one was created. If disk space or file descriptors
+         * run out, the log continues without the journal.
+         */
+        boolean apply(PartitionFiles files) throws IOException {
+            if (ending != null) {
+                files.deleteMark(ending);
+            }
+            if (beginning == null) {
+                return false;
+            }
+            try {
+                journal.create();
+                files.createMark(beginning);
+                return true;
+            } catch (IOException failed) {
+                if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+                    throw failed;
+                }
+                return false;
+            }
+        }
+    }
+
+    private final PartitionFiles files;
+    private final PartitionId partition;
+    /** The mark that is durable, and its segment. Both are null while there is none. */
+    private JournaledSegmentMark mark;
+
+    private Segment marked;
+
+    PartitionJournalLink(PartitionFiles files, PartitionId partition) {
+        this.files = files;
+        this.partition = partition;
+    }
+
+    /** The segment's batches from a position on, if the journal can make them durable. */
+    Optional<JournalWrite> write(WriteAheadJournal journal, Segment active, int position) {
+        if (marked != active) {
+            return Optional.empty();
+        }
+        JournalEntry entry = new JournalEntry(
+                partition, mark.number(), position, active.sizeBytes() - position, active.nextOffset());
+        boolean fits = isSmall(entry.sizeBytes()) && entry.storedBytes() <= journal.entriesBytesMax();
+        return fits ? Optional.of(new JournalWrite(entry, active.log())) : Optional.empty();
+    }
+
+    /**
+     * Returns the change of marks for a round that fsyncs the segments. A small round creates a mark, because more
+     * small rounds are likely.
+     */
+    Change change(Optional<WriteAheadJournal> journal, Segment active, int roundBytes) {
+        if (marked == active) {
+            return Change.NONE;
+        }
+        return journal.filter(usable -> isSmall(roundBytes))
+                .map(usable -> new Change(mark, usable.newMark(active.baseOffset()), usable))
+                .orElseGet(() -> new Change(mark, null, null));
+    }
+
+    private static boolean isSmall(int roundBytes) {
+        return roundBytes > 0 && roundBytes <= ROUND_BYTES_MAX;
+    }
+
+    /** Applies the mark changes of a successful round. */
+    void completed(FlushRound round) {
+        Change change = round.work().marks();
+        if (round.hasMarked()) {
+            mark = change.beginning();
+            marked = round.work().active();
+        } else if (change.ending() != null) {
+            mark = null;
+            marked = null;
+        }
+    }
+
+    /** Deletes the mark created by a void round. It has no journal entries. */
+    void discarded(FlushRound round) throws IOException {
+        if (round.hasMarked()) {
+            files.deleteMark(round.work().marks().beginning());
+        }
+    }
+
+    boolean hasMarkBelow(long offset) {
+        return mark != null && mark.segmentBase() < offset;
+    }
+
+    /** Fsyncs the marked segment and durably deletes its mark, which invalidates its journal entries. */
+    void detach() throws IOException {
+        if (mark != null) {
+            marked.force();
+            files.deleteMark(mark);
+            files.store().syncDirectory(files.directory());
+            mark = null;
+            marked = null;
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.RemoteOffsetRange;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The mutable state of an open {@link PartitionLog}: its segments, leader epochs and producers. Appending, truncation
+ * and maintenance share it. Readers see no change before {@link #publish}. Owned by the partition loop.
+ */
+final class PartitionLogState {
+    private final PartitionFiles files;
+    private final List<Segment> segments;
+    private final LogStartOffsetTracker start;
+    private final LogFlushTracker ledger;
+    private final LogTailCache tail;
+    private LogConfig config;
+    private LogView.Sealed sealed;
+    private ProducerStateLimiter budgeted;
+    private EpochHistory epochs;
+    private RemoteOffsetRange remote = RemoteOffsetRange.NONE;
+    private FlushMode flushMode;
+    private long truncations;
+    private volatile LogView view;
+
+    PartitionLogState(PartitionId id, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
+            throws IOException {
+        this.files = files;
+        this.config = config;
+        this.flushMode = opened.metadata().flushMode();
+        this.segments = new ArrayList<>(opened.segments());
+        this.start = new LogStartOffsetTracker(files, opened, config.producerBudget());
+        this.epochs = opened.epochs();
+        this.tail = new LogTailCache(config.tail());
+        this.ledger = new LogFlushTracker(files, new PartitionJournalLink(files, id), active(), opened.writtenEpochs());
+        this.budgeted = new ProducerStateLimiter(files.directory(), config.producerBudget(), opened.producers());
+        segmentsChanged();
+        publish();
+    }
+
+    /** Returns the last published view. Any thread. */
+    LogView view() {
+        return view;
+    }
+
+    LogConfig config() {
+        return config;
+    }
+
+    /** The list itself, oldest first; {@link #segmentsChanged} has to follow a change to it. */
+    List<Segment> segments() {
+        return segments;
+    }
+
+    LogView.Sealed sealed() {
+        return sealed;
+    }
+
+    LogTailCache tail() {
+        return tail;
+    }
+
+    EpochHistory epochs() {
+        return epochs;
+    }
+
+    ProducerStates producers() {
+        return budgeted.states();
+    }
+
+    ProducerStateLimiter budgeted() {
+        return budgeted;
+    }
+
+    /** See {@link PartitionLog#producersBelow}. */
+    List<ProducerStates.Entry> producersBelow(long offset) throws IOException {
+        if (!producers().hasTransactions()) {
+            return producers().entriesBelow(offset);
+        }
+        SegmentView segment = LeaderEpochReplay.viewOf(segments, offset);
+        boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
+        long end = isWithin ? segment.seek(offset).header().baseOffset() : Math.min(offset, active().nextOffset());
+        long appendedMs = segments.stream()
+                .mapToLong(each -> each.retained().lastAppendMs())
+                .max()
+                .orElseThrow();
+        // Compaction may have removed the marker of a transaction that has ended since. Every later leader must know of
+        // one that is still open, or it would never end if its coordinator has lost it.
+        return ProducerReplay.statesAt(files, segments, config.producerBudget(), end, appendedMs).entries().stream()
+                .filter(entry -> producers().knows(entry.producerId()))
+                .map(entry -> entry.openOffset()
+                                == producers().status(entry.producerId()).openOffset()
+                        ? entry
+                        : entry.withoutOpenTransaction())
+                .toList();
+    }
+
+    /** Counts truncations, so that work begun before one is recognised as out of date. */
+    long truncations() {
+        return truncations;
+    }
+
+    PartitionFiles files() {
+        return files;
+    }
+
+    LogStartOffsetTracker start() {
+        return start;
+    }
+
+    LogFlushTracker flushTracker() {
+        return ledger;
+    }
+
+    Segment active() {
+        return segments.getLast();
+    }
+
+    /** Accounts for a batch that was written, whose bytes are at this position of the buffer. */
+    void recordBatch(BatchHeader header, ByteBuffer batches, int position, long nowMs) {
+        active().recordBatch(header, config.indexIntervalBytes());
+        epochs = epochs.appended(header.leaderEpoch(), header.baseOffset());
+        if (header.isControl()) {
+            producers().controlAppended(batches, position, nowMs).ifPresent(active()::aborted);
+        } else {
+            producers().appended(header, nowMs);
+        }
+        budgeted.added(nowMs);
+    }
+
+    void roll() throws IOException {
+        Segment full = active();
+        full.truncateFailedWrite();
+        full.seal();
+        segments.add(Segment.create(files, full.nextOffset()));
+        ledger.sealed(full, producers(), epochs.lastEpoch());
+        segmentsChanged();
+    }
+
+    /** Replaces the only, empty segment with one that holds the batch containing the log start. */
+    void startWithin(Segment first, EpochHistory firstEpoch, BatchHeader batch, long nowMs) throws IOException {
+        segments.set(0, first).close();
+        epochs = firstEpoch;
+        producers().appended(batch, nowMs);
+        publish();
+    }
+
+    /** Hides from readers the records that are to be dropped, before their files change. */
+    void hide(long startOffset, long endOffset, int keptSegment) {
+        truncations++;
+        tail.clear();
+        view = view.cut(truncations, startOffset, endOffset, keptSegment);
+    }
+
+    void publish() {
+        view = new LogView(
+                truncations,
+                start.offset(),
+                active().nextOffset(),
+                ledger.flushedOffset(),
+                sealed,
+                active().view(),
+                tail.view(),
+                epochs,
+                flushMode,
+                remote);
+    }
+
+    void publishRemote(RemoteOffsetRange committed) {
+        if (!committed.equals(remote)) {
+            remote = committed;
+            publish();
+        }
+    }
+
+    void publishFlushMode(FlushMode mode) {
+        flushMode = mode;
+        publish();
+    }
+
+    void segmentsChanged() {
+        sealed = LogView.Sealed.of(segments);
+    }
+
+    void startAt(long offset) {
+        start.moveTo(offset);
+        epochs = epochs.startingAt(offset, active().nextOffset());
+    }
+
+    /** Sets the epochs and producers that are left after a truncation. */
+    void replaceHistory(EpochHistory newEpochs, ProducerStates newProducers) {
+        epochs = newEpochs;
+        budgeted.close();
+        budgeted = new ProducerStateLimiter(files.directory(), config.producerBudget(), newProducers);
+    }
+
+    void reconfigure(LogConfig newer) {
+        config = newer;
+    }
+}

@@ -1,0 +1,110 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.AtomicFileIo;
+import io.lograft.broker.log.io.FileStore.OpenMode;
+import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SegmentSummary;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Lists and reads a partition's producer snapshots during recovery, including the segment summary at the end of each.
+ */
+final class ProducerSnapshotFiles {
+    private final PartitionFiles files;
+    private final NavigableSet<Long> offsets;
+    private final Map<Long, Optional<SegmentSummary>> summaries = new HashMap<>();
+
+    private ProducerSnapshotFiles(PartitionFiles files, NavigableSet<Long> offsets) {
+        this.files = files;
+        this.offsets = offsets;
+    }
+
+    static ProducerSnapshotFiles list(PartitionFiles files) throws IOException {
+        return new ProducerSnapshotFiles(files, new TreeSet<>(files.offsets(PartitionFiles.SNAPSHOT_SUFFIX)));
+    }
+
+    /** The producers at this offset; empty if there is no snapshot that is whole. */
+    Optional<List<ProducerStates.Entry>> producersAt(long offset) throws IOException {
+        return offsets.contains(offset)
+                ? ProducerSnapshot.decode(AtomicFileIo.read(files.store(), path(offset)))
+                : Optional.empty();
+    }
+
+    /** The offsets of the snapshots between two offsets, both included. */
+    List<Long> newestFirst(long from, long to) {
+        return from > to
+                ? List.of()
+                : List.copyOf(offsets.subSet(from, true, to, true).reversed());
+    }
+
+    /** The summary at this offset of the segment that ends there; reads nothing else of the snapshot. */
+    Optional<SegmentSummary> summaryAt(long offset) throws IOException {
+        if (!offsets.contains(offset)) {
+            return Optional.empty();
+        }
+        if (!summaries.containsKey(offset)) {
+            summaries.put(offset, readSummary(offset));
+        }
+        return summaries.get(offset);
+    }
+
+    private Optional<SegmentSummary> readSummary(long offset) throws IOException {
+        try (LogFile file = files.store().open(path(offset), OpenMode.READ)) {
+            ByteBuffer bytes = ByteBuffer.allocate(SegmentSummary.SIZE_BYTES_MAX);
+            file.read(bytes, Math.max(0, file.sizeBytes() - SegmentSummary.SIZE_BYTES_MAX));
+            return SegmentSummary.decodeLast(bytes.flip()).filter(summary -> summary.nextOffset() == offset);
+        }
+    }
+
+    /** Returns the newest summary at or below {@code to} of the segment with this base offset. */
+    Optional<SegmentSummary> newestSummary(long baseOffset, long to) throws IOException {
+        for (Long offset = offsets.floor(to); offset != null && offset >= baseOffset; offset = offsets.lower(offset)) {
+            Optional<SegmentSummary> summary = summaryAt(offset).filter(known -> known.baseOffset() == baseOffset);
+            if (summary.isPresent()) {
+                return summary;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Deletes those above this offset; true if there were any. */
+    boolean deleteAbove(long offset) throws IOException {
+        List<Long> above = List.copyOf(offsets.tailSet(offset, false));
+        for (long each : above) {
+            files.store().delete(path(each));
+            offsets.remove(each);
+        }
+        return !above.isEmpty();
+    }
+
+    /**
+     * Deletes the snapshots between two offsets that lie within a segment, but for the newest of them. Each clean stop
+     * leaves one, and so does a compaction that was interrupted, or done by version 0.2.0 or older.
+     */
+    void deleteOutdated(long startOffset, long recoveryPoint, List<Segment> segments) throws IOException {
+        Long newest = offsets.floor(recoveryPoint);
+        if (newest == null || newest <= startOffset) {
+            return;
+        }
+        Set<Long> outdated = new TreeSet<>(offsets.subSet(startOffset, false, newest, false));
+        segments.forEach(segment -> outdated.remove(segment.baseOffset()));
+        for (long each : outdated) {
+            files.store().delete(path(each));
+            offsets.remove(each);
+        }
+    }
+
+    private String path(long offset) {
+        return files.path(offset, PartitionFiles.SNAPSHOT_SUFFIX);
+    }
+}

@@ -1,0 +1,105 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.budget.ResourceLimitKind;
+import io.lograft.broker.log.state.ProducerStates;
+
+/** Keeps the producer states of one log within the broker's {@link ProducerStateBudget}. For one thread at a time. */
+final class ProducerStateLimiter implements AutoCloseable {
+    /** The number of new producers between overflow checks, each of which may scan all logs. */
+    private static final int CHECK_INTERVAL = 64;
+    /** An overflow drops the producers in steps of one part out of this many. */
+    private static final int DROP_PARTS = 32;
+
+    private static final int SNAPSHOT_PARTS = 4;
+    private static final int SNAPSHOT_FORGOTTEN_MIN = 16;
+
+    private final String name;
+    private final ProducerStateBudget budget;
+    private final ProducerStateBudget.Account account;
+    private final ProducerStates states;
+    private int checkedCount;
+    private long forgottenSinceSnapshot;
+
+    ProducerStateLimiter(String name, ProducerStateBudget budget, ProducerStates states) {
+        this.name = name;
+        this.budget = budget;
+        this.account = budget.open();
+        this.states = states;
+        count();
+    }
+
+    ProducerStates states() {
+        return states;
+    }
+
+    ProducerStateBudget.Account account() {
+        return account;
+    }
+
+    /** Updates the budget. Must be called after each addition to the states. */
+    void added(long nowMs) {
+        count();
+        if (states.count() >= checkedCount + CHECK_INTERVAL) {
+            dropOverflow(nowMs);
+        }
+    }
+
+    void expire(long expiryMs, long nowMs) {
+        forget(() -> {
+            states.expire(nowMs - expiryMs);
+            states.expireSurplus(nowMs);
+            states.expireUnnamed(nowMs - budget.idleMsMax(expiryMs));
+        });
+        dropOverflow(nowMs);
+    }
+
+    private void dropOverflow(long nowMs) {
+        if (account.isOverflowing()) {
+            forget(() -> states.expireUnnamed(nowMs - budget.idleMsMin()));
+        }
+        while (dropPart()) {
+            budget.refusals()
+                    .refuse(
+                            ResourceLimitKind.PRODUCER_OVERFLOW,
+                            name + " keeps only its newest " + states.count()
+                                    + " producers, because this broker has far more than max.producer.states="
+                                    + budget.statesMax());
+        }
+        checkedCount = states.count();
+    }
+
+    private boolean dropPart() {
+        return (account.isOverflowing() && forget(() -> states.dropOldestUnnamed(DROP_PARTS)))
+                || (account.isOverflowingWithNames() && forget(() -> states.dropOldestNamed(DROP_PARTS)));
+    }
+
+    private void count() {
+        account.count(states.count());
+        account.countNamed(states.namedCount());
+    }
+
+    /** Runs an eviction, and returns true if it removed any producer. */
+    private boolean forget(Runnable forgetting) {
+        int before = states.count();
+        forgetting.run();
+        forgottenSinceSnapshot += before - states.count();
+        count();
+        return states.count() < before;
+    }
+
+    /** True if a replay from the last snapshot would bring back many forgotten producers, and take them for recent. */
+    boolean needsSnapshot() {
+        return forgottenSinceSnapshot >= Math.max(SNAPSHOT_FORGOTTEN_MIN, states.count() / SNAPSHOT_PARTS);
+    }
+
+    void snapshotTaken() {
+        forgottenSinceSnapshot = 0;
+    }
+
+    /** Leaves the budget. The states stay readable. */
+    @Override
+    public void close() {
+        account.close();
+    }
+}

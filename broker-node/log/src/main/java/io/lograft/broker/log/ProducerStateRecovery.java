@@ -1,0 +1,136 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.state.AbortIndex;
+import io.lograft.broker.log.state.AbortedTransaction;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.SegmentSummary;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Rebuilds the producer states and each segment's aborted transactions when a log is opened. Used once.
+ *
+ * <p>A {@code .txnindex} file only saves work. It is trusted as far as a snapshot's summary confirms its count and
+ * checksum, and a summary also shows when there are no aborts. Everything else is read from the log again.
+ */
+final class ProducerStateRecovery {
+    private final PartitionFiles files;
+    private final List<Segment> segments;
+    private final ProducerSnapshotFiles snapshots;
+    private final ProducerStateBudget budget;
+    private final long nowMs;
+    /** The replay of the last gap, which the next segment's may continue; null before the first. */
+    private ProducerReplay gaps;
+
+    ProducerStateRecovery(
+            PartitionFiles files,
+            List<Segment> segments,
+            ProducerSnapshotFiles snapshots,
+            ProducerStateBudget budget,
+            long nowMs) {
+        this.files = files;
+        this.segments = segments;
+        this.snapshots = snapshots;
+        this.budget = budget;
+        this.nowMs = nowMs;
+    }
+
+    /** Gives each segment its aborts, and returns the producer states at the log end. */
+    ProducerStates run(long highWatermark) throws IOException {
+        long end = segments.getLast().nextOffset();
+        ProducerReplay newest = ProducerReplay.before(files, segments, budget, end, nowMs);
+        long replayedFrom = newest.offset();
+        for (Segment segment : segments) {
+            long needed = Math.min(segment.nextOffset(), replayedFrom);
+            if (needed > segment.baseOffset()) {
+                replay(segment, restore(segment, needed), needed);
+            }
+        }
+        newest.advanceTo(end).forEach(this::add);
+        ProducerStates producers = newest.producers();
+        if (highWatermark < replayedFrom && producers.hasTransactions()) {
+            // A snapshot does not tell which transactions have ended above the high watermark.
+            ProducerReplay uncommitted = ProducerReplay.before(files, segments, budget, highWatermark, nowMs);
+            uncommitted.advanceTo(end);
+            producers.takeEndedTransactions(uncommitted.producers(), end);
+        }
+        deleteStale();
+        saveRebuilt();
+        return producers;
+    }
+
+    /** Takes a segment's aborts below an offset from its files; returns the offset below which it has them all. */
+    private long restore(Segment segment, long needed) throws IOException {
+        Optional<SegmentSummary> summary = snapshots.summaryAt(needed);
+        if (summary.isEmpty()) {
+            // Older versions wrote snapshots without a summary, and their segments need not be read at each start.
+            boolean isPlain = !files.store().exists(files.path(segment.baseOffset(), PartitionFiles.ABORTS_SUFFIX))
+                    && snapshots
+                            .producersAt(needed)
+                            .filter(known -> known.stream().noneMatch(ProducerStates.Entry::isTransactional))
+                            .isPresent();
+            return isPlain ? needed : segment.baseOffset();
+        }
+        if (isCompactedSince(segment, summary.get())) {
+            return needed;
+        }
+        boolean isOfSegment = summary.get().baseOffset() == segment.baseOffset();
+        Optional<AbortIndex> index = isOfSegment
+                ? files.readAborts(segment.baseOffset(), summary.get().aborts())
+                : Optional.empty();
+        index.ifPresent(segment::restoreAborts);
+        return index.isPresent() ? needed : segment.baseOffset();
+    }
+
+    /**
+     * Returns true if the segment was compacted after this summary. It then has no aborted records, nor have the
+     * segments before it.
+     */
+    private boolean isCompactedSince(Segment segment, SegmentSummary summary) {
+        return segment != segments.getLast()
+                && summary.nextOffset() == segment.nextOffset()
+                && (summary.baseOffset() != segment.baseOffset() || summary.sizeBytes() != segment.sizeBytes());
+    }
+
+    private void replay(Segment segment, long from, long end) throws IOException {
+        if (from == end) {
+            return;
+        }
+        if (gaps == null || gaps.offset() != from) {
+            gaps = ProducerReplay.before(files, segments, budget, from, nowMs);
+            gaps.advanceTo(from);
+        }
+        gaps.advanceTo(end).forEach(segment::aborted);
+    }
+
+    private void add(AbortedTransaction aborted) {
+        LeaderEpochReplay.segmentOf(segments, aborted.markerOffset()).aborted(aborted);
+    }
+
+    /** Deletes transaction indexes that a crash has left for removed segments or markers. */
+    private void deleteStale() throws IOException {
+        for (long base : files.offsets(PartitionFiles.ABORTS_SUFFIX)) {
+            String path = files.path(base, PartitionFiles.ABORTS_SUFFIX);
+            Segment segment = LeaderEpochReplay.segmentOf(segments, base);
+            if (segment.baseOffset() != base) {
+                files.store().delete(path);
+            } else if (files.store().sizeBytes(path) != (long) segment.abortCount() * AbortIndex.ENTRY_BYTES) {
+                files.store().delete(path);
+                segment.abortsLost();
+            }
+        }
+    }
+
+    private void saveRebuilt() throws IOException {
+        try {
+            for (Segment segment : segments) {
+                segment.writeAborts();
+            }
+        } catch (DiskFullException notNeeded) {
+            return; // The next start reads the markers again.
+        }
+    }
+}

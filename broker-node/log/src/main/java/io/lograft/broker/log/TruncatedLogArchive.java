@@ -1,0 +1,138 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.DirectoryNameTruncator;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.LogFile;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Archives the records that an unclean election or a repair has cut from a log, as {@code orders-3.TOPICID.N-kept}.
+ * They may be the last copy, so only an operator deletes them. They outlive their topic, which may have to be deleted
+ * in order to import them.
+ */
+public final class TruncatedLogArchive {
+    public static final String SUFFIX = "-kept";
+
+    private static final int COPY_BYTES = 1 << 20;
+
+    private final FileStore store;
+
+    /**
+     * The bytes of a segment that are to be kept.
+     *
+     * @param baseOffset of the batch at the position
+     */
+    record Part(String path, long position, long sizeBytes, long baseOffset) {}
+
+    TruncatedLogArchive(FileStore store) {
+        this.store = store;
+    }
+
+    List<String> list() throws IOException {
+        List<String> found = new ArrayList<>();
+        for (String name : store.list("")) {
+            if (name.endsWith(SUFFIX) && store.isDirectory(name)) {
+                found.add(name);
+            }
+        }
+        return found;
+    }
+
+    /** Takes over a directory in which no file is open, durably, and returns its new name. */
+    String adopt(String directory, TopicPartition name, TopicId topic) throws IOException {
+        for (int number = 1; ; number++) {
+            String kept = DirectoryNameTruncator.of(
+                    name.topic(), "-" + name.partition() + "." + topic + "." + number + SUFFIX);
+            if (!store.exists(kept)) {
+                store.rename(directory, kept);
+                store.syncDirectory("");
+                return kept;
+            }
+        }
+    }
+
+    /** The parts of an open log from the batch that holds an offset. */
+    static List<Part> partsFrom(LogView view, long offset) throws IOException {
+        List<Part> parts = new ArrayList<>();
+        for (int i = view.segmentOf(offset); i < view.segmentCount(); i++) {
+            SegmentView segment = view.segment(i);
+            if (offset > segment.baseOffset() && offset < segment.nextOffset()) {
+                BatchScanner first = segment.seek(offset);
+                parts.add(new Part(
+                        segment.log().path(),
+                        first.position(),
+                        segment.sizeBytes() - first.position(),
+                        first.header().baseOffset()));
+            } else {
+                parts.add(new Part(segment.log().path(), 0, segment.sizeBytes(), segment.baseOffset()));
+            }
+        }
+        return parts;
+    }
+
+    /**
+     * Keeps the end of a log, durably, and returns the name of its directory. The first part is copied, because its
+     * segment is about to be cut. The others are whole segments that will be deleted, so links do for them.
+     *
+     * @throws DiskFullException if a copy would take more than half of the room that the disk has left
+     */
+    String keep(TopicPartition name, PartitionFiles.Metadata metadata, List<Part> parts) throws IOException {
+        PartitionFiles unfinished = new PartitionFiles(
+                store,
+                DirectoryNameTruncator.of(
+                        name.topic(),
+                        "-" + name.partition() + "." + metadata.topicId() + SUFFIX + LogDirectory.NEW_SUFFIX));
+        delete(unfinished.directory());
+        try {
+            store.createDirectory(unfinished.directory());
+            unfinished.writeFirstMetadata(metadata);
+            for (Part part : parts) {
+                String target = unfinished.path(part.baseOffset(), PartitionFiles.LOG_SUFFIX);
+                boolean isLinked = !part.equals(parts.getFirst()) && store.link(part.path(), target);
+                try (LogFile kept =
+                        store.open(target, isLinked ? FileStore.OpenMode.WRITE : FileStore.OpenMode.REPLACE)) {
+                    if (!isLinked) {
+                        copy(part, kept);
+                    }
+                    kept.force();
+                }
+            }
+            store.syncDirectory(unfinished.directory());
+            return adopt(unfinished.directory(), name, metadata.topicId());
+        } catch (DiskFullException full) {
+            delete(unfinished.directory());
+            throw full;
+        }
+    }
+
+    private void copy(Part part, LogFile target) throws IOException {
+        if (part.sizeBytes() > store.usableBytes() / 2) {
+            throw new DiskFullException(
+                    "too little room for a copy of " + part.sizeBytes() + " bytes of " + part.path(), null);
+        }
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(COPY_BYTES, part.sizeBytes()));
+        try (LogFile source = store.open(part.path(), FileStore.OpenMode.READ)) {
+            for (long done = 0; done < part.sizeBytes(); done += COPY_BYTES) {
+                source.read(
+                        bytes.clear().limit((int) Math.min(COPY_BYTES, part.sizeBytes() - done)),
+                        part.position() + done);
+                target.write(done, bytes.flip());
+            }
+        }
+    }
+
+    private void delete(String directory) throws IOException {
+        if (store.exists(directory)) {
+            for (String file : store.list(directory)) {
+                store.delete(directory + "/" + file);
+            }
+            store.delete(directory);
+        }
+    }
+}

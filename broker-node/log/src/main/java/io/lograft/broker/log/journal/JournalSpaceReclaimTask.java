@@ -1,0 +1,88 @@
+package io.lograft.broker.log.journal;
+
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.LogFile;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Optional;
+
+/**
+ * Fsyncs the segments that have entries in one half of the write-ahead journal, so that the half can be reused. Several
+ * threads may share the work.
+ */
+public final class JournalSpaceReclaimTask {
+    private final FileStore store;
+    private final Deque<LogFile> waiting;
+    private int unforcedCount;
+    /** Null unless a segment could not be forced. */
+    private IOException failure;
+
+    JournalSpaceReclaimTask(FileStore store, Collection<LogFile> segments) {
+        this.store = store;
+        this.waiting = new ArrayDeque<>(segments);
+        this.unforcedCount = segments.size();
+    }
+
+    /** Forces one segment. False if none is left, or one has failed. */
+    public boolean forceNext() {
+        LogFile segment = next();
+        if (segment == null) {
+            return false;
+        }
+        try {
+            force(segment);
+            forced();
+            return true;
+        } catch (IOException failed) {
+            failed(failed);
+            return false;
+        }
+    }
+
+    private void force(LogFile segment) throws IOException {
+        try {
+            segment.force();
+        } catch (ClosedChannelException closed) {
+            forceByName(segment.path());
+        }
+    }
+
+    /**
+     * Reopens a closed segment to fsync it. An abandoned log has closed it without an fsync, and may be opened again.
+     */
+    private void forceByName(String path) throws IOException {
+        try (LogFile reopened = store.open(path, FileStore.OpenMode.WRITE)) {
+            reopened.force();
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) != DiskFault.FILE || store.exists(path)) {
+                throw failed;
+            }
+        }
+    }
+
+    private synchronized LogFile next() {
+        return failure == null ? waiting.poll() : null;
+    }
+
+    private synchronized void forced() {
+        unforcedCount--;
+    }
+
+    private synchronized void failed(IOException failed) {
+        if (failure == null || DiskFault.of(failed) == DiskFault.DIRECTORY) {
+            failure = failed;
+        }
+    }
+
+    synchronized boolean isDone() {
+        return unforcedCount == 0;
+    }
+
+    public synchronized Optional<IOException> failure() {
+        return Optional.ofNullable(failure);
+    }
+}

@@ -1,0 +1,160 @@
+package io.lograft.broker.log.state;
+
+import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.NamedProducerId;
+import io.lograft.record.SentSequences;
+import java.util.Deque;
+
+/**
+ * Checks the sequences of a named producer's batch for duplicates and missing predecessors. Its sequences only rise,
+ * and may have gaps. Several senders may use the name at once, if they send the same records in the same order.
+ *
+ * <p>A batch above all known sequences is new, unless it names a previous sequence that the log lacks. That record
+ * would be lost permanently, because everything below the newest sequence counts as written. If the producer is
+ * unknown, as after {@code producer.id.expiration.ms}, the sender must send the batch as its first, since only it knows
+ * whether its earlier batches were acknowledged.
+ *
+ * <p>A batch entirely below the newest sequence is a duplicate. Its offsets are known if it ends where a cached batch
+ * ends, or lies within one that has no gaps. A batch that is partly new, or spans several cached ones, is refused as
+ * out of order. The sender then splits it until each piece is new, a duplicate, or a single skipped record that can no
+ * longer be written.
+ *
+ * <p>The log stores each batch's last sequence and record count. Only the leader that appended a batch knows its first
+ * sequence. Pure.
+ */
+final class NamedProducerSequenceChecker {
+    /** Stands for the offset of a duplicate that is no longer remembered. */
+    private static final long UNKNOWN_OFFSET = -1;
+
+    private NamedProducerSequenceChecker() {}
+
+    /**
+     * Checks a batch.
+     *
+     * @param known the producer's cached batches, oldest first; null if there are none
+     */
+    static SequenceCheck check(Deque<ProducerStates.Entry> known, BatchHeader batch, SentSequences sent) {
+        long base = NamedProducerId.sequence(batch.producerEpoch(), batch.baseSequence());
+        long last = NamedProducerId.sequence(batch.producerEpoch(), batch.lastSequence());
+        long first = sent.first() == 0 ? base : sent.first();
+        if (last < base) {
+            return ProducerStates.refused(
+                    ErrorCode.INVALID_REQUEST, batch, "the batch of a named producer passes the end of its epoch");
+        }
+        if (first < 0 || first > base || sent.previous() < 0 || sent.previous() >= first) {
+            return ProducerStates.refused(
+                    ErrorCode.INVALID_REQUEST,
+                    batch,
+                    "first_sequence " + sent.first() + " and previous_sequence " + sent.previous()
+                            + " do not fit to the batch, whose sequences end with " + last);
+        }
+        if (known == null) {
+            return sent.previous() == 0
+                    ? SequenceCheck.NEW
+                    : ProducerStates.refused(
+                            ErrorCode.UNKNOWN_PRODUCER,
+                            batch,
+                            "it is unknown here, though it sent sequence " + sent.previous() + " before");
+        }
+        long newest = lastOf(known.getLast());
+        if (sent.previous() > newest) {
+            return ProducerStates.refused(
+                    ErrorCode.LOG_TRUNCATED,
+                    batch,
+                    "sequence " + sent.previous() + ", which was sent before " + first
+                            + ", is not in the log; the last one written is " + newest);
+        }
+        if (first > newest) {
+            return SequenceCheck.NEW;
+        }
+        return last > newest
+                ? outOfOrder(batch, first, last, newest)
+                : checkOld(known, batch, new SequenceRange(first, base, last));
+    }
+
+    /**
+     * The sequences of a batch: as many records as {@code base..last} has numbers, of which only the first may be
+     * below.
+     */
+    private record SequenceRange(long first, long base, long last) {
+        boolean isWithoutGaps() {
+            return first == base;
+        }
+    }
+
+    private static SequenceCheck checkOld(
+            Deque<ProducerStates.Entry> known, BatchHeader batch, SequenceRange incoming) {
+        ProducerStates.Entry newest = known.getLast();
+        // Below the newest in the log, so it is committed once that one is.
+        SequenceCheck offsetUnknown = new SequenceCheck.Duplicate(UNKNOWN_OFFSET, newest.lastOffset());
+        boolean isOldest = true;
+        long before = 0;
+        for (ProducerStates.Entry entry : known) {
+            long end = lastOf(entry);
+            if (incoming.last() <= end) {
+                if (!isOldest && incoming.first() <= before) {
+                    return outOfOrder(batch, incoming.first(), incoming.last(), lastOf(newest));
+                }
+                return switch (matchIn(entry, incoming)) {
+                    case EXACT -> {
+                        long lastOffset = entry.lastOffset() - (end - incoming.last());
+                        yield new SequenceCheck.Duplicate(lastOffset - (incoming.last() - incoming.base()), lastOffset);
+                    }
+                    case SOMEWHERE -> offsetUnknown;
+                    case NOT_THERE ->
+                        isOldest && incoming.last() < firstOf(entry)
+                                ? offsetUnknown
+                                : outOfOrder(batch, incoming.first(), incoming.last(), lastOf(newest));
+                };
+            }
+            before = end;
+            isOldest = false;
+        }
+        throw new IllegalStateException("sequence " + incoming.last() + " is above all that is known");
+    }
+
+    /** How a batch's records match a cached batch that ends at the same sequence or later. */
+    private enum Match {
+        EXACT,
+        SOMEWHERE,
+        NOT_THERE
+    }
+
+    private static Match matchIn(ProducerStates.Entry entry, SequenceRange incoming) {
+        long first = firstOf(entry);
+        long base = lastOf(entry) - entry.lastOffsetDelta();
+        if (first == ProducerStates.Entry.FIRST_UNKNOWN) {
+            // The last records of both are the same ones, as many as the shorter has.
+            boolean endsAlike = incoming.last() == lastOf(entry) && incoming.base() >= base;
+            return endsAlike ? Match.EXACT : Match.SOMEWHERE;
+        }
+        if (incoming.first() < first) {
+            return Match.NOT_THERE;
+        }
+        if (incoming.last() == lastOf(entry)) {
+            return incoming.base() >= base ? Match.EXACT : Match.NOT_THERE;
+        }
+        return first == base && incoming.isWithoutGaps() ? Match.EXACT : Match.SOMEWHERE;
+    }
+
+    private static SequenceCheck outOfOrder(BatchHeader batch, long first, long last, long newest) {
+        return ProducerStates.refused(
+                ErrorCode.OUT_OF_ORDER_SEQUENCE,
+                batch,
+                "sequences " + first + " to " + last + " are not all new, and do not repeat an earlier batch;"
+                        + " new records need sequences above " + newest);
+    }
+
+    /**
+     * The sequence of an entry's first record, {@link ProducerStates.Entry#FIRST_UNKNOWN} where the log does not tell
+     * it.
+     */
+    private static long firstOf(ProducerStates.Entry entry) {
+        return entry.lastOffsetDelta() == 0 ? lastOf(entry) : entry.namedFirst();
+    }
+
+    private static long lastOf(ProducerStates.Entry entry) {
+        return NamedProducerId.sequence(entry.epoch(), entry.lastSequence());
+    }
+}

@@ -1,0 +1,54 @@
+package io.lograft.broker.log.state;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+
+/**
+ * Orders a partition's producers of one kind for expiry, longest idle first. An append does not reorder the queue. A
+ * producer is requeued when it reaches the head, so expiry checks only those that may be due.
+ */
+final class ProducerExpiryQueue {
+    private static final Comparator<CachedProducerState> OLDEST_FIRST = Comparator.<CachedProducerState>comparingLong(
+                    producer -> producer.queuedMs)
+            .thenComparingLong(producer -> producer.queuedOffset);
+
+    private PriorityQueue<CachedProducerState> queue = new PriorityQueue<>(1, OLDEST_FIRST);
+
+    void add(CachedProducerState producer) {
+        producer.queuedMs = producer.appendedMs;
+        producer.queuedOffset = producer.lastOffset();
+        queue.add(producer);
+    }
+
+    int size() {
+        return queue.size();
+    }
+
+    /**
+     * Removes the producers that have been idle since before a time, down to a count. Open transactions stay.
+     *
+     * @param active takes a producer that has appended since it was queued, and queues it again
+     */
+    void expire(
+            long beforeMs, int keptCount, Consumer<CachedProducerState> expired, Consumer<CachedProducerState> active) {
+        List<CachedProducerState> open = new ArrayList<>();
+        while (!queue.isEmpty() && queue.size() + open.size() > keptCount && queue.element().queuedMs < beforeMs) {
+            CachedProducerState producer = queue.remove();
+            if (producer.isOpen()) {
+                open.add(producer);
+            } else if (producer.appendedMs > producer.queuedMs || producer.lastOffset() > producer.queuedOffset) {
+                active.accept(producer);
+            } else {
+                expired.accept(producer);
+            }
+        }
+        open.forEach(this::add);
+    }
+
+    void trimToSize() {
+        queue = new PriorityQueue<>(queue);
+    }
+}

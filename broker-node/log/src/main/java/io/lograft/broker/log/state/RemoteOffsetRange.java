@@ -1,0 +1,35 @@
+package io.lograft.broker.log.state;
+
+import io.lograft.model.EpochStart;
+import java.util.List;
+
+/**
+ * The offsets that clients may read from remote storage, as the quorum has committed them. They may overlap the local
+ * log.
+ *
+ * @param manifestKey empty for {@link #NONE}
+ * @param epochs the newest leader epochs of these offsets, ascending
+ */
+public record RemoteOffsetRange(
+        String manifestKey, long startOffset, long endOffset, long maxTimestampMs, List<EpochStart> epochs) {
+    public static final RemoteOffsetRange NONE = new RemoteOffsetRange("", 0, 0, -1, List.of());
+
+    /** Where the partition starts for its readers. */
+    public long firstOffset(long localStartOffset) {
+        return hasRecords() ? startOffset : Math.max(startOffset, localStartOffset);
+    }
+
+    public boolean hasRecords() {
+        return startOffset < endOffset;
+    }
+
+    /** The epoch of the record at an offset below the local start; -1 if it is not known. */
+    public int epochAt(long offset) {
+        for (EpochStart epoch : epochs.reversed()) {
+            if (epoch.startOffset() <= offset) {
+                return epoch.epoch();
+            }
+        }
+        return -1;
+    }
+}

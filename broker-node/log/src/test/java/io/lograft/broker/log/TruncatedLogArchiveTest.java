@@ -1,0 +1,50 @@
+package io.lograft.broker.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.model.EpochStart;
+import io.lograft.model.FlushMode;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** On a real disk, where a link shares its bytes with the segment. */
+final class TruncatedLogArchiveTest {
+    @TempDir
+    Path root;
+
+    @Test
+    void keptRecordsSurviveTheTruncationAndLaterAppends() throws IOException {
+        NioFileStore store = new NioFileStore(root);
+        try (LogDirectory directory = LogDirectory.open(store, "")) {
+            PartitionLog log = directory.createPartition(
+                    new TopicPartition("orders", 0),
+                    LogHarness.ID,
+                    FlushMode.COMMIT,
+                    LogConfig.DEFAULTS.withSegmentBytes(1_024));
+            for (int i = 0; i < 6; i++) {
+                log.appendAsLeader(Batches.of(1_000, "old".repeat(130)), 1, 1_000);
+            }
+
+            String kept = log.archiveFrom(1);
+            assertThat(Files.isSameFile(
+                            root.resolve(kept + "/00000000000000000002.log"),
+                            root.resolve("orders-0/00000000000000000002.log")))
+                    .isTrue();
+            log.truncateTo(1, 1_000);
+            log.appendAsLeader(Batches.of(1_000, "new"), 2, 1_000);
+            log.abandon();
+
+            store.rename(kept, "rescued-0");
+            PartitionLog rescued = directory.openPartition(new TopicPartition("rescued", 0), LogConfig.DEFAULTS, 1_000);
+            assertThat(rescued.epochs()).containsExactly(new EpochStart(1, 1));
+            assertThat(rescued.logEndOffset()).isEqualTo(6);
+            rescued.abandon();
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.lograft.broker.log.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.NamedProducerId;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.SentSequences;
+import org.junit.jupiter.api.Test;
+
+final class NamedProducerSequenceCheckerTest {
+    private static final long ID = NamedProducerId.of("loader");
+
+    private final ProducerStates states = new ProducerStates();
+
+    private static BatchHeader batch(long sequence, int count, long baseOffset) {
+        return new BatchHeader(
+                baseOffset,
+                BatchHeader.SIZE_BYTES + count,
+                1,
+                0,
+                (short) 0,
+                count - 1,
+                5,
+                5,
+                ID,
+                NamedProducerId.epochOf(sequence),
+                NamedProducerId.baseSequenceOf(sequence),
+                count);
+    }
+
+    private SequenceCheck check(long sequence, int count) {
+        return states.check(batch(sequence, count, 0));
+    }
+
+    private void append(long sequence, int count, long offset) {
+        append(sequence, count, offset, SentSequences.NONE);
+    }
+
+    /** Appends what a leader finds to be new, and takes note of it as a leader does. */
+    private void append(long sequence, int count, long offset, SentSequences sent) {
+        BatchHeader batch = batch(sequence, count, offset);
+        assertThat(states.check(batch, sent)).isInstanceOf(SequenceCheck.New.class);
+        states.appended(batch, 1_000);
+        states.noteFirst(batch, sent);
+    }
+
+    private static void assertRefused(SequenceCheck check, ErrorCode code, String part) {
+        assertThat(check).isInstanceOf(SequenceCheck.Refused.class);
+        assertThat(((SequenceCheck.Refused) check).code()).isEqualTo(code);
+        assertThat(((SequenceCheck.Refused) check).message()).contains(part);
+    }
+
+    @Test
+    void sequencesMayBeginAnywhereAndHaveGaps() {
+        append(70, 3, 10);
+        append(99, 1, 20);
+        append(100, 2, 21);
+    }
+
+    @Test
+    void anyPartOfARememberedBatchIsADuplicateAtItsPlace() {
+        append(70, 4, 10);
+        append(80, 2, 14);
+        assertThat(check(70, 4)).isEqualTo(new SequenceCheck.Duplicate(10, 13));
+        assertThat(check(71, 2)).isEqualTo(new SequenceCheck.Duplicate(11, 12));
+        assertThat(check(73, 1)).isEqualTo(new SequenceCheck.Duplicate(13, 13));
+        assertThat(check(81, 1)).isEqualTo(new SequenceCheck.Duplicate(15, 15));
+    }
+
+    @Test
+    void belowWhatIsRememberedADuplicateHasNoOffsetAndWaitsForAllThatIsKnown() {
+        for (int i = 0; i < ProducerStates.BATCHES_KEPT + 1; i++) {
+            append(10 * i + 1, 2, 100 + 2 * i);
+        }
+        assertThat(check(11, 2)).isEqualTo(new SequenceCheck.Duplicate(102, 103));
+        assertThat(check(1, 2)).isEqualTo(new SequenceCheck.Duplicate(-1, 111));
+    }
+
+    @Test
+    void whatIsNewOnlyInPartIsOutOfOrder() {
+        append(70, 3, 10);
+        assertRefused(check(72, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 72");
+        append(73, 1, 13);
+        assertRefused(check(72, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 73");
+    }
+
+    @Test
+    void whatWasSkippedIsNoDuplicate() {
+        append(70, 3, 10);
+        append(80, 3, 13);
+        assertRefused(check(75, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "not all new");
+        assertRefused(check(72, 9), ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequences above 82");
+    }
+
+    @Test
+    void sequencesGoOnInTheNextEpochAndNoEpochFencesTheOneBefore() {
+        long border = 1L << 31;
+        append(border - 2, 2, 10);
+        append(border, 2, 12);
+        assertThat(check(border - 1, 1)).isEqualTo(new SequenceCheck.Duplicate(11, 11));
+        assertThat(check(border + 1, 1)).isEqualTo(new SequenceCheck.Duplicate(13, 13));
+        append(NamedProducerId.SEQUENCE_MAX, 1, 14);
+    }
+
+    @Test
+    void whereTheSequenceSentBeforeIsMissingNothingIsAppended() {
+        append(70, 3, 10, new SentSequences(0, 0));
+        SequenceCheck check = states.check(batch(80, 1, 0), new SentSequences(0, 75));
+        assertRefused(check, ErrorCode.LOG_TRUNCATED, "sequence 75, which was sent before 80, is not in the log");
+        append(80, 1, 13, new SentSequences(0, 72));
+    }
+
+    @Test
+    void aProducerThatIsNotKnownGoesOnOnlyIfItKnowsThat() {
+        SequenceCheck check = states.check(batch(80, 1, 0), new SentSequences(0, 72));
+        assertRefused(check, ErrorCode.UNKNOWN_PRODUCER, "it sent sequence 72 before");
+        append(80, 1, 13, new SentSequences(0, 0));
+    }
+
+    @Test
+    void aBatchWhoseSequencesHaveGapsIsKnownByItsFirstAndItsLast() {
+        append(5, 1, 10);
+        // 10, 20, 21 and 22
+        append(19, 4, 11, new SentSequences(10, 5));
+        append(30, 1, 15);
+        assertThat(states.check(batch(19, 4, 0), new SentSequences(10, 5)))
+                .isEqualTo(new SequenceCheck.Duplicate(11, 14));
+        assertThat(check(21, 2)).isEqualTo(new SequenceCheck.Duplicate(13, 14));
+        assertThat(states.check(batch(19, 2, 0), new SentSequences(10, 0)))
+                .isEqualTo(new SequenceCheck.Duplicate(-1, 15));
+        assertThat(check(10, 1)).isEqualTo(new SequenceCheck.Duplicate(-1, 15));
+        assertRefused(check(7, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "not all new");
+        assertRefused(
+                states.check(batch(29, 2, 0), new SentSequences(22, 21)),
+                ErrorCode.OUT_OF_ORDER_SEQUENCE,
+                "sequences 22 to 30");
+    }
+
+    @Test
+    void anotherReplicaKnowsTheLastSequencesAndTakesWhatIsBelowForWritten() {
+        append(5, 1, 10);
+        append(19, 4, 11, new SentSequences(10, 5));
+        ProducerStates follower = ProducerStates.of(ProducerSnapshot.decode(ProducerSnapshot.encode(states.entries()))
+                .orElseThrow());
+
+        assertThat(follower.check(batch(10, 1, 0))).isEqualTo(new SequenceCheck.Duplicate(-1, 14));
+        assertThat(follower.check(batch(21, 2, 0))).isEqualTo(new SequenceCheck.Duplicate(13, 14));
+        assertThat(follower.check(batch(23, 2, 0), new SentSequences(22, 21)))
+                .isInstanceOf(SequenceCheck.Refused.class);
+        assertThat(follower.check(batch(30, 2, 0), new SentSequences(25, 22))).isInstanceOf(SequenceCheck.New.class);
+    }
+
+    @Test
+    void whatIsSaidBesideTheBatchMustFit() {
+        assertRefused(
+                states.check(batch(5, 2, 0), new SentSequences(6, 0)), ErrorCode.INVALID_REQUEST, "first_sequence 6");
+        assertRefused(
+                states.check(batch(5, 2, 0), new SentSequences(0, 5)),
+                ErrorCode.INVALID_REQUEST,
+                "previous_sequence 5");
+    }
+
+    @Test
+    void aBatchMustNotPassTheEndOfItsEpoch() {
+        assertRefused(check((1L << 31) - 1, 2), ErrorCode.INVALID_REQUEST, "the end of its epoch");
+    }
+
+    @Test
+    void usersContinueTheSequencesOfTheNameAloneAndThenDoNotAffectEachOther() {
+        append(5, 1, 10);
+        SentSequences sent = SentSequences.NONE.sentAs(ID);
+        assertThat(states.check(ofUser("alice", 5, 0), sent)).isEqualTo(new SequenceCheck.Duplicate(10, 10));
+
+        states.appended(ofUser("bob", 1_000_000, 11), 1_000);
+
+        assertThat(states.check(ofUser("alice", 6, 0), new SentSequences(0, 5).sentAs(ID)))
+                .isEqualTo(SequenceCheck.NEW);
+        assertThat(states.check(ofUser("bob", 6, 0), sent)).isInstanceOf(SequenceCheck.Duplicate.class);
+    }
+
+    private static BatchHeader ofUser(String user, int sequence, long offset) {
+        BatchBuilder builder = new BatchBuilder(1_000);
+        builder.append(5, null, new byte[1]);
+        RecordBatch batch =
+                RecordBatch.of(builder.build(BatchOptions.idempotent(Compression.NONE, ID, (short) 0, sequence)));
+        batch.assignProducerId(NamedProducerId.ofUser(user, ID));
+        assertThat(batch.verifyCrc()).isTrue();
+        return batch.header().assigned(offset, 0);
+    }
+}

@@ -1,0 +1,60 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.model.TopicPartition;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Collects the consumer groups that could skip records after a mirror's failover. Such a group either has no offset
+ * here yet, so its consumers may start at the log end, or has one that is ahead of its copied output. Pure; not
+ * thread-safe.
+ */
+public final class FailoverGroupsAtRisk {
+    /** The list must fit into one entry of the metadata log. */
+    public static final int GROUPS_MAX = 1_000;
+
+    private final SortedMap<String, SortedSet<String>> groups = new TreeMap<>();
+
+    /** Adds the mirrored partitions that the group reads at the source, if they are at risk. */
+    public void add(MirrorOffsetBarrier.Snapshot snapshot, String group, Predicate<TopicPartition> isAtRisk) {
+        Map<String, SortedSet<Integer>> byTopic = new TreeMap<>();
+        snapshot.groups().get(group).offsets().forEach((partition, position) -> {
+            if (position.offset() >= 0 && snapshot.ends().containsKey(partition) && isAtRisk.test(partition)) {
+                byTopic.computeIfAbsent(partition.topic(), first -> new TreeSet<>())
+                        .add(partition.partition());
+            }
+        });
+        byTopic.forEach((topic, numbers) -> {
+            // The partitions are numbered without gaps.
+            boolean areAll = numbers.last() == numbers.size() - 1
+                    && !snapshot.ends().containsKey(new TopicPartition(topic, numbers.size()));
+            String some = numbers.stream().map(String::valueOf).collect(Collectors.joining(",", topic + ":", ""));
+            add(group, List.of(areAll ? topic : some));
+        });
+    }
+
+    /** Each of the topics is a name, or has the form {@code orders:0,2}. */
+    public void add(String group, Collection<String> topics) {
+        if (groups.size() < GROUPS_MAX || groups.containsKey(group)) {
+            groups.computeIfAbsent(group, first -> new TreeSet<>()).addAll(topics);
+        }
+    }
+
+    /** The topic of an entry such as {@code orders:0,2}. */
+    public static String topicOf(String entry) {
+        return entry.split(":", 2)[0];
+    }
+
+    public SortedMap<String, List<String>> byGroup() {
+        SortedMap<String, List<String>> lists = new TreeMap<>();
+        groups.forEach((group, topics) -> lists.put(group, List.copyOf(topics)));
+        return lists;
+    }
+}

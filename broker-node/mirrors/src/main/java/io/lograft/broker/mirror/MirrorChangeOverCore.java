@@ -1,0 +1,16 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.image.ClusterImage;
+
+/**
+ * The common interface of the state machines for a mirror's promotion or failover ({@link MirrorChangeOver}) and for
+ * its rollback ({@link MirrorChangeOverUndo}). One effect is in flight at a time.
+ */
+public interface MirrorChangeOverCore {
+
+    /**
+     * Takes the result of the last effect, and returns the next. The image includes every change that was reported as
+     * done.
+     */
+    MirrorChangeOverEffect on(MirrorChangeOverEvent event, ClusterImage image, long nowMs);
+}

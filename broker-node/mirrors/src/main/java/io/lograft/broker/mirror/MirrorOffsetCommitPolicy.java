@@ -1,0 +1,85 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.mirror.SourceCluster.Position;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides which of the source cluster's group offsets a mirror commits in this cluster.
+ *
+ * <ul>
+ *   <li>An offset is never beyond the copied records, or its consumer would reset after a failover.
+ *   <li>A group that has moved here does not fall back to its last offset at the source, even while it has no members.
+ * </ul>
+ *
+ * <p>It tracks the offsets that it has handled. Without that history it only moves offsets forward. Pure; not
+ * thread-safe.
+ */
+public final class MirrorOffsetCommitPolicy {
+    /** An offset that does not change is committed again after this time, or it would expire here. */
+    static final long RENEWAL_MS = 3_600_000;
+
+    private record Handled(Position position, long atMs) {}
+
+    private final Map<String, Map<TopicPartition, Handled>> handled = new HashMap<>();
+
+    /**
+     * Returns the source offsets that must be compared with the local group's; {@code ends} has the partitions that are
+     * being mirrored.
+     */
+    public Map<TopicPartition, Position> due(
+            String group, Map<TopicPartition, Position> source, Map<TopicPartition, Long> ends, long nowMs) {
+        Map<TopicPartition, Position> due = new TreeMap<>();
+        source.forEach((partition, position) -> {
+            if (position.offset() >= 0 && ends.containsKey(partition)) {
+                Position clamped = new Position(Math.min(position.offset(), ends.get(partition)), position.metadata());
+                Handled last = last(group, partition);
+                if (last == null || !last.position().equals(clamped) || nowMs - last.atMs() >= RENEWAL_MS) {
+                    due.put(partition, clamped);
+                }
+            }
+        });
+        return due;
+    }
+
+    /** Those of the due offsets that are to be committed, given the group's offsets here. */
+    public Map<TopicPartition, Position> commits(
+            String group, Map<TopicPartition, Position> due, Map<TopicPartition, Long> here) {
+        Map<TopicPartition, Position> commits = new TreeMap<>(due);
+        commits.entrySet()
+                .removeIf(entry -> !replaces(entry.getValue(), last(group, entry.getKey()), here.get(entry.getKey())));
+        return commits;
+    }
+
+    private static boolean replaces(Position wanted, Handled last, Long here) {
+        if (here == null || (last != null && last.position().offset() == here)) {
+            return true;
+        }
+        boolean isRenewal = last != null && last.position().equals(wanted);
+        return !isRenewal && here <= wanted.offset();
+    }
+
+    /** The commits that followed from these due offsets have succeeded. */
+    public void done(String group, Map<TopicPartition, Position> due, long nowMs) {
+        Map<TopicPartition, Handled> ofGroup = handled.computeIfAbsent(group, first -> new HashMap<>());
+        due.forEach((partition, position) -> ofGroup.put(partition, new Handled(position, nowMs)));
+    }
+
+    /** True if an offset of the source has been copied, or has given way to a later one here. */
+    public boolean hasHandled(String group, TopicPartition partition) {
+        return last(group, partition) != null;
+    }
+
+    /** Forgets the groups that the source no longer has. */
+    public void retain(Set<String> groups) {
+        handled.keySet().retainAll(groups);
+    }
+
+    /** Returns the last handled offset, or null. */
+    private Handled last(String group, TopicPartition partition) {
+        return handled.getOrDefault(group, Map.of()).get(partition);
+    }
+}

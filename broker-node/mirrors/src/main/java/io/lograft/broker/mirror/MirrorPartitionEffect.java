@@ -1,0 +1,19 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.record.RecordBatch;
+import java.util.List;
+
+/** An action that a mirrored partition's {@link MirrorPartitionCore} returns for its shell to carry out, in order. */
+public sealed interface MirrorPartitionEffect {
+
+    /** Appends the batches, only if the log ends at the first one's offset. They follow each other without a gap. */
+    record Append(List<RecordBatch> batches) implements MirrorPartitionEffect {}
+
+    /** Deletes the records below this offset, which is committed. */
+    record AdvanceLogStart(long offset) implements MirrorPartitionEffect {}
+
+    record ReportGap(TopicLink.Gap gap) implements MirrorPartitionEffect {}
+
+    record ReportFailure(String reason) implements MirrorPartitionEffect {}
+}

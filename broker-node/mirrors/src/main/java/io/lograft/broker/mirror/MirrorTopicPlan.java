@@ -1,0 +1,145 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * A mirror's decision for one source topic, such as to create it, keep following it, reverse its direction, or skip it.
+ * Pure.
+ */
+public sealed interface MirrorTopicPlan {
+
+    /** Creates it here. */
+    record Create(TopicLink.Origin origin, MirroredTopicConfig settings) implements MirrorTopicPlan {}
+
+    /** It is mirrored already; the change is empty if its settings are the source's. */
+    record Follow(boolean lacksPartitions, Optional<MetadataCommand.AlterTopic> change, MirroredTopicConfig settings)
+            implements MirrorTopicPlan {}
+
+    /**
+     * It was mirrored from here, and then written at the source.
+     *
+     * @param keptOffsets both sides share the records below
+     * @param caughtUpAtMs by partition, a time before which the source had no records of its own
+     * @param mayMissTombstones true if the source may have removed tombstones that it has written since
+     */
+    record Reverse(
+            TopicId topic,
+            TopicLink.Origin origin,
+            List<Long> keptOffsets,
+            Map<Integer, Long> caughtUpAtMs,
+            boolean mayMissTombstones)
+            implements MirrorTopicPlan {}
+
+    /** It is a copy of a topic of this cluster. */
+    record Cycle() implements MirrorTopicPlan {}
+
+    /** It was promoted or failed over, and belongs to this cluster now. */
+    record Ended() implements MirrorTopicPlan {}
+
+    record Skip(String reason) implements MirrorTopicPlan {}
+
+    /**
+     * A topic as the source shows it.
+     *
+     * @param link present if the source is a Lograft that mirrors the topic, or did
+     */
+    record SourceTopicInfo(
+            SourceClusterMetadata.Topic topic, SourceCluster.Settings settings, Optional<TopicLink> link) {}
+
+    static MirrorTopicPlan of(
+            ClusterImage image, Mirror mirror, SourceClusterMetadata view, SourceTopicInfo offer, long wallMs) {
+        String name = offer.topic().name();
+        Optional<TopicImage> present = image.topic(name);
+        Optional<TopicLink> own = present.flatMap(topic -> image.mirrors().link(topic.id()))
+                .filter(link -> link.mirror().equals(mirror.name()));
+        if (own.isPresent() && !own.get().isReadOnly()) {
+            return new Ended();
+        }
+        if (!offer.settings().refusal().isEmpty()) {
+            return new Skip("its settings cannot be read: " + offer.settings().refusal());
+        }
+        MirroredTopicConfig settings = MirroredTopicConfig.of(offer.settings());
+        if (own.isPresent()) {
+            return view.replacement(mirror, own.get(), name)
+                    .<MirrorTopicPlan>map(Skip::new)
+                    .orElseGet(() -> new Follow(
+                            present.get().partitions().size()
+                                    < offer.topic().leaders().size(),
+                            settings.changeOf(present.get(), mirror),
+                            settings));
+        }
+        List<String> clusters = new ArrayList<>(offer.link()
+                .filter(TopicLink::isReadOnly)
+                .map(link -> link.origin().clusterIds())
+                .orElse(List.of()));
+        if (clusters.contains(image.clusterId())) {
+            return new Cycle();
+        }
+        clusters.add(view.clusterId());
+        TopicLink.Origin origin = new TopicLink.Origin(offer.topic().id(), clusters);
+        if (present.isEmpty()) {
+            return new Create(origin, settings);
+        }
+        return offer.link()
+                .filter(link -> !link.isReadOnly()
+                        && link.origin().topicId().equals(present.get().id()))
+                .map(link -> isOutdated(
+                                link, offer, image.mirrors().link(present.get().id()))
+                        ? new Skip(
+                                "it was mirrored back from the source already, so this cluster has the newer records")
+                        : (MirrorTopicPlan) new Reverse(
+                                present.get().id(),
+                                origin,
+                                sharedEnds(link),
+                                link.findings().caughtUpAtMs(),
+                                mayMissTombstones(link, settings, wallMs)))
+                .orElseGet(() -> new Skip("a topic of this name exists here; delete it, and the mirror creates it"));
+    }
+
+    /**
+     * Returns true if the source's link is the older one. After a reversal each side has a link to the other, and
+     * following the older would replace the live topic with the abandoned one. A promotion leaves its source read-only.
+     */
+    private static boolean isOutdated(TopicLink offered, SourceTopicInfo offer, Optional<TopicLink> own) {
+        if (own.isEmpty() || !own.get().origin().topicId().equals(offer.topic().id())) {
+            return false;
+        }
+        long lead = total(own.get()) - total(offered);
+        boolean hasHandedOver =
+                Boolean.parseBoolean(offer.settings().values().get(TopicSettingTable.READ_ONLY.topicKey()));
+        return own.get().isReadOnly() || lead > 0 || (lead == 0 && hasHandedOver);
+    }
+
+    /** A source before 0.5.0 tells no time. */
+    private static boolean mayMissTombstones(TopicLink link, MirroredTopicConfig settings, long wallMs) {
+        return settings.isCompacted()
+                && link.findings().caughtUpAtMs().values().stream()
+                        .min(Long::compare)
+                        .map(atMs -> wallMs - atMs > MirroredTopicConfig.tombstoneMs(settings.values()))
+                        .orElse(true);
+    }
+
+    private static long total(TopicLink link) {
+        return link.endOffsets().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** A copy that had failed may differ from this cluster's partition at any offset. */
+    private static List<Long> sharedEnds(TopicLink link) {
+        return IntStream.range(0, link.endOffsets().size())
+                .mapToObj(partition -> link.findings().failures().containsKey(partition)
+                        ? Long.valueOf(0)
+                        : link.endOffsets().get(partition))
+                .toList();
+    }
+}

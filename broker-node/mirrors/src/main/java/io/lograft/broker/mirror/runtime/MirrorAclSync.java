@@ -1,0 +1,149 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.MirrorAclChangePlanner;
+import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirroredAcls;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.metadata.command.FollowedAccess;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.MirrorsImage;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Copies changes to ACLs and users from a mirror's source to this cluster. Immutable.
+ *
+ * @param entries those of the source that are copied
+ * @param notes sentences about what is left out
+ * @param refusal why it is not safe to copy all of the entries
+ */
+record MirrorAclSync(
+        MirrorContext context,
+        Mirror mirror,
+        FollowedAccess.Scope scope,
+        List<AccessEntry> entries,
+        List<String> notes,
+        Optional<RequestFailedException> refusal) {
+    /** Reads and applies what the mirror follows, which may be nothing. */
+    static CompletableFuture<Void> follow(MirrorContext context, Mirror mirror, MirrorLoop loop) {
+        MirrorsImage mirrors = context.image().mirrors();
+        FollowedAccess.Scope scope = mirrors.progress(mirror.name()).access().scope();
+        boolean isReplaced = !mirrors.named(mirror.name()).map(Mirror::source).equals(Optional.of(mirror.source()));
+        return isReplaced || scope == FollowedAccess.Scope.NONE
+                ? CompletableFuture.completedFuture(null)
+                : fetch(context, mirror, loop.source(), scope).thenCompose(MirrorAclSync::applyOrRestrict);
+    }
+
+    /** Changes nothing yet, and fails if the entries cannot be copied safely. */
+    static CompletableFuture<MirrorAclSync> read(
+            MirrorContext context, Mirror mirror, SourceCluster source, FollowedAccess.Scope scope) {
+        return fetch(context, mirror, source, scope).thenCompose(MirrorAclSync::checked);
+    }
+
+    private static CompletableFuture<MirrorAclSync> fetch(
+            MirrorContext context, Mirror mirror, SourceCluster source, FollowedAccess.Scope scope) {
+        return source.view(List.of())
+                .thenApply(view -> view.checkedFor(mirror).anyBroker())
+                .thenCompose(broker -> switch (scope) {
+                    case NONE ->
+                        CompletableFuture.completedFuture(
+                                new MirrorAclSync(context, mirror, scope, List.of(), List.of(), Optional.empty()));
+                    case ACLS -> source.acls(broker).thenApply(acls -> ofAcls(context, mirror, acls));
+                    case USERS -> source.users(broker).thenApply(all -> ofUsers(context, mirror, all));
+                });
+    }
+
+    private static MirrorAclSync ofAcls(MirrorContext context, Mirror mirror, SourceCluster.Acls all) {
+        ClusterImage image = context.image();
+        FollowedAccess.Scope scope = FollowedAccess.Scope.ACLS;
+        FollowedAccess followed =
+                image.mirrors().progress(mirror.name()).access().withScope(scope);
+        // A denial that the operator has removed here is not copied again, so it cannot be a reason to refuse.
+        List<AccessEntry> known = new ArrayList<>(image.access().values());
+        all.rules().stream()
+                .filter(rule -> MirrorAclChangePlanner.wasCopied(rule, followed))
+                .forEach(known::add);
+        try {
+            MirroredAcls acls = MirroredAcls.of(all, known);
+            return new MirrorAclSync(context, mirror, scope, List.copyOf(acls.rules()), acls.notes(), Optional.empty());
+        } catch (RequestFailedException unsafe) {
+            List<AccessEntry> rules = List.copyOf(
+                    all.rules().stream().filter(MirroredAcls::isCopied).toList());
+            return new MirrorAclSync(context, mirror, scope, rules, List.of(), Optional.of(unsafe));
+        }
+    }
+
+    /** The source must not be able to lock out the operator who has to fail over. */
+    private static MirrorAclSync ofUsers(MirrorContext context, Mirror mirror, List<AccessEntry> all) {
+        Map<Boolean, List<AccessEntry>> bySuperUser = all.stream()
+                .collect(Collectors.partitioningBy(entry -> switch (entry) {
+                    case StoredPassword password -> context.access().isSuperUser(password.user());
+                    case BlockedUser(String user) -> context.access().isSuperUser(user);
+                    default -> false;
+                }));
+        List<String> notes = bySuperUser.get(true).isEmpty()
+                ? List.of()
+                : List.of("these are not copied, because they concern super users of this cluster: "
+                        + Amount.some(bySuperUser.get(true)));
+        return new MirrorAclSync(
+                context, mirror, FollowedAccess.Scope.USERS, bySuperUser.get(false), notes, Optional.empty());
+    }
+
+    List<MirrorChange.CopyAccess> changes() {
+        ClusterImage image = context.image();
+        return MirrorAclChangePlanner.changes(
+                mirror.name(),
+                image.mirrors().progress(mirror.name()).access().withScope(scope),
+                entries,
+                image.access().values());
+    }
+
+    /** Stops at the first refusal, and fails with it. */
+    CompletableFuture<Void> apply() {
+        return submit(changes());
+    }
+
+    /**
+     * Applies all changes, or on failure at least the restrictions. One entry that cannot be copied must not preserve
+     * permissions that the source has revoked.
+     */
+    private CompletableFuture<Void> applyOrRestrict() {
+        return checked()
+                .thenCompose(MirrorAclSync::apply)
+                .exceptionallyCompose(
+                        failure -> submit(restrictions()).thenCompose(done -> CompletableFuture.failedFuture(failure)));
+    }
+
+    private CompletableFuture<MirrorAclSync> checked() {
+        return refusal.isPresent()
+                ? CompletableFuture.failedFuture(refusal.get())
+                : CompletableFuture.completedFuture(this);
+    }
+
+    private List<MirrorChange.CopyAccess> restrictions() {
+        ClusterImage image = context.image();
+        FollowedAccess followed =
+                image.mirrors().progress(mirror.name()).access().withScope(scope);
+        return MirrorAclChangePlanner.restrictions(
+                mirror.name(), followed, entries, image.access().values(), image.metadataVersion());
+    }
+
+    private CompletableFuture<Void> submit(List<MirrorChange.CopyAccess> changes) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (MirrorChange.CopyAccess change : changes) {
+            done = done.thenCompose(before -> context.access().submit(change)).thenAccept(MirrorFailures::check);
+        }
+        return done;
+    }
+}

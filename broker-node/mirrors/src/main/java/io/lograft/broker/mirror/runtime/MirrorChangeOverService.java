@@ -1,0 +1,174 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.FailoverGroupsAtRisk;
+import io.lograft.broker.mirror.MirrorChangeOver;
+import io.lograft.broker.mirror.MirrorChangeOverCore;
+import io.lograft.broker.mirror.MirrorChangeOverUndo;
+import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
+import io.lograft.proto.v1.CopyStatus;
+import io.lograft.proto.v1.EndMirrorRequest;
+import io.lograft.proto.v1.EndMirrorResponse;
+import io.lograft.proto.v1.MirroredGroupAtRisk;
+import io.lograft.proto.v1.UpkeepStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the mirror promotions and failovers that operators request at this broker, and undoes abandoned ones.
+ * Thread-safe.
+ */
+final class MirrorChangeOverService {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorChangeOverService.class);
+    private static final long DEFAULT_MS = 60_000;
+    private static final long TIMEOUT_MS_MAX = 3_600_000;
+    private static final long UNDO_PAUSE_MS = 1_000;
+
+    private record Running(String mirror, MirrorLoop loop) {}
+
+    private final MirrorContext context;
+    private final Consumer<MirrorLoop> starter;
+    private final List<Running> running = new ArrayList<>();
+    private boolean isClosed;
+
+    MirrorChangeOverService(MirrorContext context, Consumer<MirrorLoop> starter) {
+        this.context = context;
+        this.starter = starter;
+    }
+
+    /** Throws {@link RequestFailedException} for a request that cannot work. The future fails with one too. */
+    CompletableFuture<EndMirrorResponse> serve(EndMirrorRequest wireRequest) {
+        long timeoutMs =
+                wireRequest.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(wireRequest.getTimeoutMs(), TIMEOUT_MS_MAX);
+        MirrorChangeOver.Request request = new MirrorChangeOver.Request(
+                wireRequest.getName(),
+                wireRequest.getTopicsList(),
+                wireRequest.getFailover(),
+                context.clock().nowMs() + timeoutMs);
+        MirrorChangeOver core = new MirrorChangeOver(
+                request, context.image(), attemptId(), context.metadata().self());
+        return start(context.metadata().mirror(wireRequest.getName()), core, 0)
+                .thenApply(outcome -> response(request, outcome));
+    }
+
+    /** Starts the undo of abandoned attempts. Call it for each new image. */
+    synchronized void undoAbandoned() {
+        running.removeIf(run -> run.loop().isClosed());
+        ClusterImage image = context.image();
+        for (Mirror mirror : isClosed ? List.<Mirror>of() : image.mirrors().all()) {
+            MirrorProgress progress = image.mirrors().progress(mirror.name());
+            if (MirrorChangeOverUndo.isDueAt(context.metadata().self(), progress, image)
+                    && running.stream().noneMatch(run -> run.mirror().equals(mirror.name()))) {
+                LOG.info("undoing an unfinished promotion or failover of mirror {}", mirror.name());
+                var unused = start(
+                        mirror,
+                        MirrorChangeOverUndo.ofAbandoned(
+                                progress, attemptId(), context.metadata().self()),
+                        UNDO_PAUSE_MS);
+            }
+        }
+    }
+
+    private synchronized CompletableFuture<MirrorChangeOverRunner.Outcome> start(
+            Mirror mirror, MirrorChangeOverCore core, long delayMs) {
+        MirrorChangeOverRunner run = new MirrorChangeOverRunner(context, mirror, core, delayMs);
+        running.add(new Running(mirror.name(), run.loop()));
+        if (isClosed) {
+            run.loop().close();
+        }
+        // The run may leave its attempt behind, and no new image need follow.
+        CompletableFuture<MirrorChangeOverRunner.Outcome> outcome =
+                run.outcome().whenComplete((done, failure) -> undoAbandoned());
+        starter.accept(run.loop());
+        return outcome;
+    }
+
+    private long attemptId() {
+        return context.random().getAsLong() | 1;
+    }
+
+    private EndMirrorResponse response(MirrorChangeOver.Request request, MirrorChangeOverRunner.Outcome outcome) {
+        EndMirrorResponse.Builder response =
+                EndMirrorResponse.newBuilder().addAllNotes(outcome.success().notes());
+        for (CopyStatus copy :
+                outcome.status().map(MirrorStatusSnapshot::partitions).orElse(List.of())) {
+            if (outcome.success().topics().contains(copy.getTopic())) {
+                response.addPartitions(copy.toBuilder().setState(request.goal().word()));
+            }
+        }
+        if (request.isFailover()) {
+            if (!outcome.success().topics().isEmpty()) {
+                response.addAllNotes(
+                        notesOnOffsets(outcome.status().orElseThrow().syncStatus()));
+            }
+            response.addAllGroupsAtRisk(groupsAtRisk(request));
+            if (response.getGroupsAtRiskCount() == FailoverGroupsAtRisk.GROUPS_MAX) {
+                response.addNotes("only the first " + FailoverGroupsAtRisk.GROUPS_MAX + " groups at risk are named");
+            }
+        }
+        return response.build();
+    }
+
+    private List<String> notesOnOffsets(UpkeepStatus syncStatus) {
+        List<String> notes = new ArrayList<>();
+        if (syncStatus.hasOffsetsAgeMs() && syncStatus.getGroupCount() > 0) {
+            notes.add("the offsets of " + Amount.of(syncStatus.getGroupCount(), "group") + " are from "
+                    + Amount.ofSeconds(syncStatus.getOffsetsAgeMs() / 1_000)
+                    + " ago, so consumers read again what they have read since");
+        }
+        if (!context.image().supports(Feature.MIRROR_PROGRESS)) {
+            // Only the memory of the broker that copies the offsets knows the groups at risk.
+            notes.addAll(syncStatus.getNotesList());
+        }
+        return notes;
+    }
+
+    /** They are stored, so a command that is repeated after a lost answer names them again. */
+    private List<MirroredGroupAtRisk> groupsAtRisk(MirrorChangeOver.Request request) {
+        ClusterImage image = context.image();
+        List<MirroredGroupAtRisk> groups = new ArrayList<>();
+        image.mirrors().progress(request.mirror()).groupsAtRisk().forEach((group, all) -> {
+            List<String> topics = all.stream()
+                    .filter(entry -> image.topic(FailoverGroupsAtRisk.topicOf(entry))
+                            .filter(topic -> request.topics().isEmpty()
+                                    || request.topics().contains(topic.name()))
+                            .flatMap(topic -> image.mirrors().link(topic.id()))
+                            .map(TopicLink::state)
+                            .equals(Optional.of(TopicLink.State.FAILED_OVER)))
+                    .toList();
+            if (!topics.isEmpty()) {
+                groups.add(MirroredGroupAtRisk.newBuilder()
+                        .setGroup(group)
+                        .addAllTopics(topics)
+                        .setCommand(rewind(group, topics))
+                        .build());
+            }
+        });
+        return groups;
+    }
+
+    private static String rewind(String group, List<String> topics) {
+        String options = topics.stream().map(topic -> "--topic=" + topic).collect(Collectors.joining(" "))
+                + " --to-earliest --execute";
+        String name = TerminalEscaper.shellWord(group);
+        return "lograft group reset-offsets "
+                + (group.startsWith("-") ? options + " -- " + name : name + " " + options);
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        running.forEach(run -> run.loop().close());
+    }
+}

@@ -1,0 +1,272 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorFetchResult;
+import io.lograft.broker.mirror.MirrorPartitionCore;
+import io.lograft.broker.mirror.MirrorPartitionEffect;
+import io.lograft.broker.mirror.MirrorPartitionEvent;
+import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.broker.mirror.MirroredTopicConfig;
+import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.service.OffsetPreservingAppender;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
+import io.lograft.record.RecordBatch;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one mirrored partition that this broker leads. It carries out the effects of its {@link MirrorPartitionCore}:
+ * appends fetched batches, and reports gaps and failures. Owned by: the mirror's fetcher.
+ */
+final class MirrorPartitionRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorPartitionRuntime.class);
+    private static final long REPORT_RETRY_MS = 1_000;
+
+    /** One leadership of one partition. */
+    record Key(PartitionId id, TopicPartition name, int leaderEpoch) {}
+
+    private final MirrorContext context;
+    private final Key key;
+    private final Executor fetcher;
+    private final Optional<MirrorSchemaCopier> schemas;
+    private final MirrorPartitionCore core;
+    private final List<MirrorChange> unreported = new ArrayList<>();
+    private long reportAtMs;
+    private long appendingBytes;
+    private long servedAtMs = Long.MIN_VALUE;
+    private boolean isRetired;
+
+    /** Completes once the last batches have their schemas and are handed to the log. Later ones wait for it. */
+    private CompletableFuture<Void> lastAppend = CompletableFuture.completedFuture(null);
+
+    /** The source's leader that the copy was last checked against. */
+    private SourceClusterMetadata.Leader leader = SourceClusterMetadata.Leader.NONE;
+
+    MirrorPartitionRuntime(MirrorContext context, Key key, Executor fetcher, Optional<MirrorSchemaCopier> schemas) {
+        this.schemas = schemas;
+        this.context = context;
+        this.key = key;
+        this.fetcher = fetcher;
+        this.core = new MirrorPartitionCore(context.clock().nowMs());
+    }
+
+    Key key() {
+        return key;
+    }
+
+    MirrorPartitionCore core() {
+        return core;
+    }
+
+    long appendingBytes() {
+        return appendingBytes;
+    }
+
+    /** When the source last sent records. */
+    long servedAtMs() {
+        return servedAtMs;
+    }
+
+    void onFetchResult(MirrorFetchResult answer) {
+        if (answer.sizeBytes() > 0) {
+            servedAtMs = context.clock().nowMs();
+        }
+        on(new MirrorPartitionEvent.Fetched(answer));
+    }
+
+    SourceClusterMetadata.Leader leader() {
+        return leader;
+    }
+
+    /** A new leader of the source may lack records, so the tail is compared again. */
+    void routeTo(SourceClusterMetadata.Leader next) {
+        if (!next.equals(leader) && !leader.equals(SourceClusterMetadata.Leader.NONE)) {
+            on(new MirrorPartitionEvent.Interrupted("the source has a new leader"));
+        }
+        leader = next;
+    }
+
+    void unroute(String reason) {
+        leader = SourceClusterMetadata.Leader.NONE;
+        on(new MirrorPartitionEvent.Interrupted(reason));
+    }
+
+    /** Stops mirroring because this leadership has ended. */
+    void retire() {
+        isRetired = true;
+        on(new MirrorPartitionEvent.Wanted(false));
+    }
+
+    /** Gives the core its tail if it asks for it, the source can be read, and the log has settled. */
+    void openIfDue(Mirror mirror) {
+        if (leader.equals(SourceClusterMetadata.Leader.NONE)
+                || !core.needsLocalTail(context.clock().nowMs())) {
+            return;
+        }
+        try {
+            log().filter(MirrorLocalLog::isAllCommitted)
+                    .ifPresent(log -> on(new MirrorPartitionEvent.Opened(
+                            log.tail(),
+                            log.isCompacted(),
+                            mirror.keepsRecords(),
+                            tombstoneMs(),
+                            storedAgeMs().orElse(0L))));
+        } catch (RequestFailedException unreadable) {
+            on(new MirrorPartitionEvent.Interrupted(unreadable.getMessage()));
+        }
+    }
+
+    private long tombstoneMs() {
+        return MirroredTopicConfig.tombstoneMs(
+                context.image().topic(key.id().topic()).map(TopicImage::configs).orElse(Collections.emptySortedMap()));
+    }
+
+    private Optional<Long> storedAgeMs() {
+        return context.image()
+                .mirrors()
+                .link(key.id().topic())
+                .map(link -> link.findings().caughtUpAtMs().get(key.id().partition()))
+                .map(wallMs -> context.clock().wallMs() - wallMs);
+    }
+
+    /** The wall time at which the copy had everything, if the metadata should have it. */
+    Optional<Long> timeToStore() {
+        long nowMs = context.clock().nowMs();
+        return core.hasNewerTime(storedAgeMs(), nowMs)
+                ? Optional.of(context.clock().wallMs() - core.lag().incompleteMillis(nowMs))
+                : Optional.empty();
+    }
+
+    void on(MirrorPartitionEvent event) {
+        List<MirrorPartitionEffect> effects = new ArrayList<>();
+        core.on(event, context.clock().nowMs(), effects);
+        for (MirrorPartitionEffect effect : effects) {
+            switch (effect) {
+                case MirrorPartitionEffect.Append(List<RecordBatch> batches) -> append(batches);
+                case MirrorPartitionEffect.AdvanceLogStart(long offset) ->
+                    log().ifPresent(log -> log.advanceStart(offset));
+                case MirrorPartitionEffect.ReportGap(TopicLink.Gap gap) -> {
+                    LOG.warn("{}: {}", key.name(), gap);
+                    report(new MirrorChange.Skip(key.id(), gap));
+                }
+                case MirrorPartitionEffect.ReportFailure(String reason) -> {
+                    LOG.error("{} is not mirrored any further: {}", key.name(), reason);
+                    report(new MirrorChange.Fail(key.id(), reason));
+                }
+            }
+        }
+    }
+
+    private void append(List<RecordBatch> batches) {
+        long bytes = batches.stream().mapToLong(RecordBatch::sizeBytes).sum();
+        appendingBytes += bytes;
+        Consumer<MirrorPartitionEvent> done = event -> fetcher.execute(() -> {
+            appendingBytes -= bytes;
+            on(event);
+        });
+        if (schemas.isEmpty()) {
+            append(batches, done);
+            return;
+        }
+        lastAppend = lastAppend
+                .thenCompose(turn -> schemas.get().copyFor(key.name().topic(), batches))
+                .handleAsync(
+                        (copied, failure) -> {
+                            if (failure == null) {
+                                append(batches, done);
+                            } else {
+                                done.accept(new MirrorPartitionEvent.AppendRefused(
+                                        MirrorFailures.of(failure).getMessage()));
+                            }
+                            return null;
+                        },
+                        fetcher);
+    }
+
+    private void append(List<RecordBatch> batches, Consumer<MirrorPartitionEvent> done) {
+        log().ifPresentOrElse(
+                        log -> log.append(batches, key.leaderEpoch(), outcome -> done.accept(eventOf(outcome))),
+                        () -> done.accept(
+                                new MirrorPartitionEvent.AppendRefused("this broker no longer leads the partition")));
+    }
+
+    private static MirrorPartitionEvent eventOf(OffsetPreservingAppender.Outcome outcome) {
+        return switch (outcome) {
+            case OffsetPreservingAppender.Appended(long nextOffset) -> new MirrorPartitionEvent.Appended(nextOffset);
+            case OffsetPreservingAppender.Stopped(ProduceOutcome.Refused refusal) ->
+                new MirrorPartitionEvent.AppendRefused(refusal.code() + " here: " + refusal.message());
+        };
+    }
+
+    /** Repeats the report until the controller has it. From then on the metadata decide whether a failed copy runs. */
+    private void report(MirrorChange finding) {
+        var unused = context.metadata()
+                .submit(new MetadataCommand.AlterMirror(finding))
+                .thenAcceptAsync(
+                        reply -> {
+                            if (reply.error().isRetriable() && !isRetired && isMirrored()) {
+                                unreported.add(finding);
+                                reportAtMs = context.clock().nowMs() + REPORT_RETRY_MS;
+                            } else if (core.phase() == MirrorPartitionCore.Phase.FAILED
+                                    && finding instanceof MirrorChange.Fail) {
+                                on(new MirrorPartitionEvent.Wanted(false));
+                            }
+                        },
+                        fetcher);
+    }
+
+    void repeatReportsIfDue() {
+        if (!unreported.isEmpty() && context.clock().nowMs() >= reportAtMs) {
+            List<MirrorChange> findings = List.copyOf(unreported);
+            unreported.clear();
+            findings.forEach(this::report);
+        }
+    }
+
+    private boolean isMirrored() {
+        return context.image().mirrors().readOnlyLink(key.id().topic()).isPresent();
+    }
+
+    private Optional<MirrorLocalLog> log() {
+        return context.logs().find(key.id()).filter(log -> log.view().leaderEpoch() == key.leaderEpoch());
+    }
+
+    CopyStatus status() {
+        Optional<MirrorLocalLog> log = log();
+        boolean isSettled = !core.isAppending()
+                && log.filter(MirrorLocalLog::isAllCommitted).isPresent();
+        String state = switch (core.phase()) {
+            case STOPPED -> isSettled ? MirrorPartitionReport.STOPPED : MirrorPartitionReport.WAITING;
+            case OPENING -> MirrorPartitionReport.WAITING;
+            case CHECKING, COPYING ->
+                core.lastError().isEmpty() ? MirrorPartitionReport.MIRRORING : MirrorPartitionReport.WAITING;
+            case FAILED -> MirrorPartitionReport.FAILED;
+        };
+        return MirrorStatusMessages.status(key.name(), state)
+                .setEndOffset(log.map(own -> own.view().highWatermark()).orElse(-1L))
+                .setSourceEndOffset(core.lag().sourceEndOffset())
+                .setLagMs(core.lag()
+                        .millis(context.clock().nowMs(), context.clock().wallMs()))
+                .setNote(
+                        core.lastError().isEmpty()
+                                ? core.causeOfLag(context.clock().nowMs())
+                                : core.lastError())
+                .build();
+    }
+}

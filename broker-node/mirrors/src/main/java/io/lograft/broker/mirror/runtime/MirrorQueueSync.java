@@ -1,0 +1,78 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.MirrorOffsetSyncKind;
+import io.lograft.broker.mirror.MirrorQueuePlan;
+import io.lograft.model.PartitionId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/**
+ * Creates a mirror source's queues in this cluster, and keeps their settings and start offsets in sync. Owned by: its
+ * loop.
+ */
+final class MirrorQueueSync {
+    /** A queue that does not change at the source is compared again after this time, in case it has changed here. */
+    private static final long RENEWAL_MS = 60_000;
+
+    private final MirrorContext context;
+    private final String mirror;
+    private final Executor loop;
+    private final MirrorOffsetSyncKind copy;
+    private final Map<String, MirrorQueuePlan> copied = new HashMap<>();
+    private long renewedAtMs;
+
+    MirrorQueueSync(MirrorContext context, String mirror, Executor loop, MirrorOffsetSyncKind copy) {
+        this.context = context;
+        this.mirror = mirror;
+        this.loop = loop;
+        this.copy = copy;
+        this.renewedAtMs = context.clock().nowMs();
+    }
+
+    /** Fails with GROUP_NOT_EMPTY if the queue has workers here. */
+    CompletableFuture<Void> copy(String queue, MirrorQueuePlan wanted) {
+        if (context.clock().nowMs() - renewedAtMs > RENEWAL_MS) {
+            renewedAtMs = context.clock().nowMs();
+            copied.clear();
+        }
+        if (wanted.equals(copied.get(queue))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        copied.remove(queue);
+        // The settings go straight to the controller. The queue's coordinator would create a missing dead-letter topic,
+        // which could then not be mirrored.
+        return context.peers()
+                .prepareQueue(queue)
+                .thenAccept(topics -> MirrorQueuePlan.requireOwnTopics(context.image(), mirror, topics))
+                .thenCompose(prepared -> context.metadata()
+                        .submitAll(
+                                wanted.changeOf(context.image(), queue).stream().toList()))
+                .thenAccept(replies -> replies.forEach(MirrorFailures::check))
+                .thenCompose(changed -> starts(queue, wanted.starts().keySet()))
+                .thenApply(wanted::resets)
+                .thenCompose(resets -> reset(queue, resets))
+                .thenRunAsync(() -> copied.put(queue, wanted), loop);
+    }
+
+    private CompletableFuture<Void> reset(String queue, Map<PartitionId, Long> resets) {
+        copy.requireAllowed(resets.keySet(), context.image());
+        return resets.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : context.peers().resetQueue(queue, resets);
+    }
+
+    private CompletableFuture<Map<PartitionId, Long>> starts(String queue, Set<PartitionId> partitions) {
+        return Futures.all(partitions.stream()
+                        .map(partition -> context.peers()
+                                .queueStart(queue, partition)
+                                .thenApply(start -> Map.entry(partition, start)))
+                        .toList())
+                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+}

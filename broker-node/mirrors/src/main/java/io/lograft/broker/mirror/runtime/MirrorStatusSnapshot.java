@@ -1,0 +1,113 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.MirrorPartitionReport;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.UpkeepStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The status of a mirror and its partitions, collected from all live brokers.
+ *
+ * @param partitions all partitions of its topics, in the order of their names
+ * @param isCurrent true if every live broker has answered, from metadata at least as new as this broker's
+ */
+record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus, boolean isCurrent) {
+
+    /** Queries the live brokers. The future never fails, and completes on any thread. */
+    static CompletableFuture<MirrorStatusSnapshot> of(MirrorContext context, String mirror) {
+        ClusterImage image = context.image();
+        Map<BrokerId, CompletableFuture<ReportCopiesResponse>> reports = new TreeMap<>();
+        image.replicaBrokers().stream()
+                .filter(broker -> !broker.fenced())
+                .forEach(broker -> reports.put(broker.id(), context.peers().report(broker.id(), mirror)));
+        return CompletableFuture.allOf(reports.values().toArray(CompletableFuture[]::new))
+                .handle((all, someFailure) -> of(image, mirror, reports));
+    }
+
+    private static MirrorStatusSnapshot of(
+            ClusterImage image, String mirror, Map<BrokerId, CompletableFuture<ReportCopiesResponse>> reports) {
+        Map<Integer, Map<TopicPartition, CopyStatus>> byBroker = new HashMap<>();
+        UpkeepStatus.Builder syncStatus = UpkeepStatus.newBuilder();
+        boolean isCurrent = true;
+        for (Map.Entry<BrokerId, CompletableFuture<ReportCopiesResponse>> broker : reports.entrySet()) {
+            try {
+                ReportCopiesResponse report = MirrorContext.await(broker.getValue());
+                byBroker.put(
+                        broker.getKey().value(),
+                        report.getPartitionsList().stream()
+                                .collect(Collectors.toMap(MirrorStatusMessages::partition, Function.identity())));
+                syncStatus.mergeFrom(report.getUpkeep());
+                isCurrent &= report.getMetadataIndex() >= image.index();
+            } catch (RequestFailedException silent) {
+                syncStatus.addNotes("broker " + broker.getKey() + " does not answer: " + silent.getMessage());
+                isCurrent = false;
+            }
+        }
+        List<CopyStatus> partitions = new ArrayList<>();
+        for (TopicLink link : image.mirrors().linksOf(mirror)) {
+            TopicImage topic = image.topic(link.topic()).orElseThrow();
+            for (PartitionImage partition : topic.partitions()) {
+                TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+                CopyStatus reported =
+                        byBroker.getOrDefault(partition.leader(), Map.of()).get(name);
+                // A partition that was added after the end was never mirrored.
+                if (link.isReadOnly() || name.partition() < link.endOffsets().size()) {
+                    partitions.add(status(link, name, Optional.ofNullable(reported)));
+                }
+            }
+        }
+        partitions.sort(Comparator.comparing(MirrorStatusMessages::partition));
+        return new MirrorStatusSnapshot(partitions, syncStatus.build(), isCurrent);
+    }
+
+    private static CopyStatus status(TopicLink link, TopicPartition name, Optional<CopyStatus> reported) {
+        CopyStatus.Builder status = link.isReadOnly()
+                ? reported.map(CopyStatus::toBuilder)
+                        .orElseGet(() -> MirrorStatusMessages.status(name, MirrorPartitionReport.UNKNOWN)
+                                .setNote("no leader has reported on it"))
+                : MirrorStatusMessages.status(name, link.state().word())
+                        .setEndOffset(link.endOffsets().get(name.partition()));
+        String failure = link.findings().failures().get(name.partition());
+        TopicLink.Gap gap = link.findings().gaps().get(name.partition());
+        if (failure != null) {
+            // A failover waits for the word "stopped", also from a partition that has failed.
+            status.setNote(failure)
+                    .setState(
+                            link.state() == TopicLink.State.MIRRORING
+                                    ? MirrorPartitionReport.FAILED
+                                    : status.getState());
+        } else if (gap != null && status.getNote().isEmpty()) {
+            status.setNote(gap.toString());
+        }
+        return status.build();
+    }
+
+    List<MirrorPartitionReport> copies() {
+        return partitions.stream()
+                .map(copy -> new MirrorPartitionReport(
+                        MirrorStatusMessages.partition(copy),
+                        copy.getState(),
+                        copy.getEndOffset(),
+                        copy.getSourceEndOffset(),
+                        copy.getLagMs(),
+                        copy.getNote()))
+                .toList();
+    }
+}

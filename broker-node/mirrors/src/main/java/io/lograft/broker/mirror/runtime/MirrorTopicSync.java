@@ -1,0 +1,206 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.mirror.MirrorChangeOverEvent;
+import io.lograft.broker.mirror.MirrorNameFilter;
+import io.lograft.broker.mirror.MirrorTopicPlan;
+import io.lograft.broker.mirror.MirroredTopicConfig;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.broker.service.MirrorLinkSettings;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Creates a mirror's topics, and syncs their partition counts and settings with the source. Immutable. */
+final class MirrorTopicSync {
+    private final MirrorContext context;
+    private final Mirror mirror;
+    private final SourceClusterMetadata view;
+    private final SortedMap<String, MirrorTopicPlan> plans = new TreeMap<>();
+    private final Map<String, List<OffsetGaps>> gaps = new HashMap<>();
+
+    /** Reads the topics' settings from the source, and changes nothing yet. */
+    static CompletableFuture<MirrorTopicSync> read(
+            MirrorContext context, Mirror mirror, SourceCluster source, SourceClusterMetadata view) {
+        MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
+        List<String> names = view.checkedFor(mirror).topics().values().stream()
+                .filter(filter::selectsTopic)
+                .map(SourceClusterMetadata.Topic::name)
+                .toList();
+        return source.settings(view.anyBroker(), names).thenApply(settings -> {
+            SortedMap<String, SourceCluster.Settings> selected = new TreeMap<>();
+            names.forEach(name -> selected.put(name, settings.get(name)));
+            return new MirrorTopicSync(context, mirror, view, selected);
+        });
+    }
+
+    private MirrorTopicSync(
+            MirrorContext context,
+            Mirror mirror,
+            SourceClusterMetadata view,
+            Map<String, SourceCluster.Settings> settings) {
+        this.context = context;
+        this.mirror = mirror;
+        this.view = view;
+        ClusterImage image = context.image();
+        for (String name : settings.keySet()) {
+            SourceClusterMetadata.Topic topic = view.topics().get(name);
+            Optional<TopicLink> link =
+                    MirrorLinkSettings.parse(topic.id(), settings.get(name).values());
+            gaps.put(name, MirrorLinkSettings.parseGaps(settings.get(name).values()));
+            plans.put(
+                    name,
+                    MirrorTopicPlan.of(
+                            image,
+                            mirror,
+                            view,
+                            new MirrorTopicPlan.SourceTopicInfo(topic, settings.get(name), link),
+                            context.clock().wallMs()));
+        }
+    }
+
+    SortedMap<String, MirrorTopicPlan> plans() {
+        return plans;
+    }
+
+    /** The selected topics that the mirror neither copies nor would create. */
+    Set<String> leftOut() {
+        return plans.keySet().stream().filter(name -> !isCopied(name)).collect(Collectors.toSet());
+    }
+
+    private boolean isCopied(String name) {
+        return plans.get(name) instanceof MirrorTopicPlan.Create || plans.get(name) instanceof MirrorTopicPlan.Follow;
+    }
+
+    int partitionCount(String topic) {
+        return view.topics().get(topic).leaders().size();
+    }
+
+    /** What the operator should know about a plan; empty if nothing. */
+    static String note(MirrorTopicPlan plan) {
+        return switch (plan) {
+            case MirrorTopicPlan.Create create -> create.settings().note();
+            case MirrorTopicPlan.Follow follow -> follow.settings().note();
+            case MirrorTopicPlan.Reverse reverse ->
+                "it exists here, and the source has mirrored it from here; that needs --reverse";
+            case MirrorTopicPlan.Cycle cycle -> "it is a copy of this cluster's topic";
+            case MirrorTopicPlan.Ended ended -> "";
+            case MirrorTopicPlan.Skip(String reason) -> reason;
+        };
+    }
+
+    /** Carries the plans out, but for the reverse ones. Returns the refusals by topic. */
+    CompletableFuture<SortedMap<String, String>> apply() {
+        List<String> topics = new ArrayList<>();
+        List<MetadataCommand> commands = new ArrayList<>();
+        plans.forEach((name, plan) -> commands(name, plan).forEach(command -> {
+            topics.add(name);
+            commands.add(command);
+        }));
+        return context.metadata().submitAll(commands).thenApply(replies -> refusals(topics, replies));
+    }
+
+    private SortedMap<String, String> refusals(List<String> topics, List<MetadataCommandReply> replies) {
+        SortedMap<String, String> refusals = new TreeMap<>();
+        for (int i = 0; i < replies.size(); i++) {
+            if (!replies.get(i).isOk() && !wasCreatedMeanwhile(topics.get(i), replies.get(i))) {
+                refusals.put(topics.get(i), replies.get(i).message());
+            }
+        }
+        return refusals;
+    }
+
+    /** The broker that creates a mirror and the one that keeps it up both create its first topics. */
+    private boolean wasCreatedMeanwhile(String topic, MetadataCommandReply reply) {
+        ClusterImage image = context.image();
+        return reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS
+                && image.topic(topic)
+                        .map(found -> image.mirrors().link(found.id()).isPresent())
+                        .orElse(true);
+    }
+
+    private List<MetadataCommand> commands(String name, MirrorTopicPlan plan) {
+        List<MetadataCommand> commands = new ArrayList<>();
+        if (plan instanceof MirrorTopicPlan.Create(TopicLink.Origin origin, MirroredTopicConfig settings)) {
+            TopicId id =
+                    new TopicId(context.random().getAsLong(), context.random().getAsLong());
+            SortedMap<String, String> values = new TreeMap<>(context.settings().newTopicSettings());
+            values.putAll(settings.values());
+            commands.add(new MetadataCommand.AlterMirror(new MirrorChange.LinkNew(
+                    TopicLink.of(id, mirror.name(), origin),
+                    new MetadataCommand.CreateTopic(
+                            id,
+                            name,
+                            partitionCount(name),
+                            0,
+                            values,
+                            context.settings().topics(),
+                            context.random().getAsLong(),
+                            false,
+                            false))));
+        } else if (plan instanceof MirrorTopicPlan.Follow follow) {
+            follow.change().ifPresent(commands::add);
+            if (follow.lacksPartitions()) {
+                commands.add(new MetadataCommand.AlterMirror(new MirrorChange.Grow(new MetadataCommand.AddPartitions(
+                        name,
+                        partitionCount(name),
+                        context.random().getAsLong(),
+                        context.clock().wallMs()))));
+            }
+            changeOfGaps(name).ifPresent(commands::add);
+        }
+        return commands;
+    }
+
+    private Optional<MetadataCommand> changeOfGaps(String name) {
+        List<OffsetGaps> wanted = gaps.get(name);
+        return context.image()
+                .topic(name)
+                .filter(topic -> context.image().supports(Feature.STANDBY_MIRRORS)
+                        && !wanted.isEmpty()
+                        && !wanted.equals(topic.growth().offsetGaps()))
+                .map(topic -> new MetadataCommand.AlterMirror(new MirrorChange.CopyGaps(topic.id(), wanted)));
+    }
+
+    /** The notes of the plans and the refusals of {@link #apply}, as sentences. */
+    List<String> notes(Map<String, String> refusals) {
+        MirrorChangeOverEvent.TopicsSynced outcome = outcome(refusals);
+        List<String> notes = new ArrayList<>(outcome.notes());
+        outcome.skipped().forEach((name, reason) -> notes.add("topic " + name + " is not mirrored: " + reason));
+        return notes;
+    }
+
+    MirrorChangeOverEvent.TopicsSynced outcome(Map<String, String> refusals) {
+        SortedMap<String, String> skipped = new TreeMap<>();
+        List<String> notes = new ArrayList<>();
+        plans.forEach((name, plan) -> {
+            String note = refusals.getOrDefault(name, note(plan));
+            boolean isMirrored = plan instanceof MirrorTopicPlan.Follow
+                    || (plan instanceof MirrorTopicPlan.Create && !refusals.containsKey(name));
+            if (!note.isEmpty() && isMirrored) {
+                notes.add("topic " + name + ": " + note);
+            } else if (!note.isEmpty()) {
+                skipped.put(name, note);
+            }
+        });
+        return new MirrorChangeOverEvent.TopicsSynced(
+                plans.keySet().stream().filter(this::isCopied).toList(), skipped, notes);
+    }
+}

@@ -1,0 +1,350 @@
+package io.lograft.broker.mirror;
+
+import static io.lograft.broker.mirror.ModelChangeOver.END;
+import static io.lograft.broker.mirror.ModelChangeOver.MIRROR;
+import static io.lograft.metadata.command.TopicLink.State.FAILED_OVER;
+import static io.lograft.metadata.command.TopicLink.State.MIRRORING;
+import static io.lograft.metadata.command.TopicLink.State.PROMOTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.mirror.ModelChangeOver.Run;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+final class MirrorChangeOverTest {
+    private static final Predicate<MirrorChangeOverEffect> WATCHING = MirrorChangeOverEffect.ReadEnds.class::isInstance;
+
+    private final ModelChangeOver model = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
+
+    @Test
+    void aPromotionThatIsKilledAfterAnyStepIsWholeOrUndone() {
+        killAfterEachStep(ModelChangeOver::promote, (killed, step) -> {
+            assertThat(killed.progress().frozen().containsAll(killed.frozen)
+                            || killed.states().contains(PROMOTED))
+                    .as("the freeze is stored at " + step)
+                    .isTrue();
+            killed.recover();
+            assertWholeOrUndone(killed, PROMOTED, step);
+        });
+    }
+
+    @Test
+    void aFailoverThatIsKilledAfterAnyStepIsWholeOrUndone() {
+        killAfterEachStep(ModelChangeOver::failOver, (killed, step) -> {
+            killed.recover();
+            assertWholeOrUndone(killed, FAILED_OVER, step);
+        });
+    }
+
+    @Test
+    void aFailoverSkipsSchemaIdsBeforeItCompletesAndOffsetsWithIt() {
+        ModelChangeOver lost = new ModelChangeOver(MetadataVersion.LATEST);
+        lost.isSourceDown = true;
+        lost.sourceEnd = 3 * OffsetGaps.STEP;
+        lost.change(new MirrorChange.CopyGaps(lost.link("b").topic(), List.of(OffsetGaps.NONE.after(9, 0, 1))));
+
+        ModelChangeOver.Run run = lost.failOver().until(MirrorChangeOverTest::completes);
+        assertThat(lost.schemaJumpCount).as("one more than the source has made").isEqualTo(2);
+        assertThat(floor(lost)).isZero();
+
+        assertThat(run.notes()).anyMatch(note -> note.contains("no offset of the source is used again"));
+        assertThat(floor(lost)).isEqualTo(5 * OffsetGaps.STEP);
+    }
+
+    @Test
+    void nothingJumpsInAPromotionOrBeforeTheUpgrade() {
+        ModelChangeOver moved = new ModelChangeOver(MetadataVersion.LATEST);
+        var unused = moved.promote().notes();
+
+        assertThat(moved.schemaJumpCount).isZero();
+        assertThat(floor(moved)).isZero();
+        assertThat(model.failOver().notes()).anyMatch(note -> note.contains("below metadata version 7"));
+        assertThat(floor(model)).isZero();
+    }
+
+    private static long floor(ModelChangeOver of) {
+        return of.image().topic("a").orElseThrow().growth().gapsOf(0).floor();
+    }
+
+    @Test
+    void aFailingPromotionThatIsKilledAfterAnyStepIsUndone() {
+        killAfterEachStep(
+                stuck -> {
+                    stuck.isTransactionOpen = true;
+                    return stuck.promote();
+                },
+                (killed, step) -> {
+                    killed.recover();
+                    assertUndone(killed, step);
+                });
+    }
+
+    @Test
+    void anUndoThatIsKilledAfterAnyStepIsRepeated() {
+        killAfterEachStep(
+                abandoned -> {
+                    abandoned.promote().until(MirrorChangeOverTest::completes);
+                    return abandoned.undo();
+                },
+                (killed, step) -> {
+                    killed.recover();
+                    assertUndone(killed, step);
+                });
+    }
+
+    @Test
+    void aPromotionCanBeRepeatedAfterAKillAtAnyStep() {
+        killAfterEachStep(ModelChangeOver::promote, (killed, step) -> {
+            var unused = killed.promote().notes();
+            assertThat(killed.states()).as(step).containsOnly(PROMOTED);
+            assertWholeOrUndone(killed, PROMOTED, step);
+        });
+    }
+
+    @Test
+    void aLostAnswerAtAnyStepIsAskedForAgain() {
+        for (int lost = 1; ; lost++) {
+            ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
+            Run run = fresh.promote();
+            for (int step = 1; step < lost && !run.isOver(); step++) {
+                run.on(run.act());
+            }
+            if (run.isOver()) {
+                return;
+            }
+            var unused = run.act();
+            run.on(new MirrorChangeOverEvent.Failed(new RequestFailedException(ErrorCode.OUTCOME_UNKNOWN, "lost")));
+
+            assertThat(run.notes()).isEmpty();
+            assertThat(fresh.states()).as("answer " + lost).containsOnly(PROMOTED);
+        }
+    }
+
+    @Test
+    void theNextPromotionRemovesTheFreezeOfOneThatWasKilledWhenItFailsToo() {
+        model.isTransactionOpen = true;
+        model.promote().until(WATCHING);
+        assertThat(model.frozen).containsExactly("a", "b");
+
+        assertThat(model.promote().failure())
+                .hasMessageContaining("a transaction is open")
+                .hasMessageNotContaining("read.only");
+        assertUndone(model, "at the end");
+    }
+
+    @Test
+    void aFreezeOfTheOperatorStaysAndIsMentioned() {
+        model.frozen.add("a");
+        model.isTransactionOpen = true;
+
+        assertThat(model.promote().failure())
+                .hasMessageContaining("read.only=true at the source already, and keep it: a");
+        assertThat(model.frozen).containsExactly("a");
+    }
+
+    @Test
+    void aFreezeThatCannotBeRemovedIsMentionedAndRemovedLater() {
+        Run run = model.promote().until(WATCHING);
+        model.isSourceDown = true;
+        assertThat(run.failure()).hasMessageContaining("may still have read.only=true at the source: a, b");
+        assertThat(model.states()).containsOnly(MIRRORING);
+        assertThat(MirrorChangeOverUndo.isDueAt(FuzzedBroker.SELF, model.progress(), model.image()))
+                .isTrue();
+        assertThat(MirrorChangeOverUndo.isDueAt(FuzzedBroker.OTHER, model.progress(), model.image()))
+                .isFalse();
+        assertThat(model.change(new MirrorChange.Remove(MIRROR)).isOk()).isFalse();
+
+        Run undo = model.undo().until(MirrorChangeOverEffect.Wait.class::isInstance);
+        model.isSourceDown = false;
+        assertThat(undo.notes()).isEmpty();
+        assertUndone(model, "at the end");
+    }
+
+    @Test
+    void aBrokerWithoutTheQuorumLeavesTheSourceAloneAndSaysSo() {
+        Run run = model.promote().until(WATCHING);
+        model.isQuorumDown = true;
+
+        assertThat(run.failure()).hasMessageContaining("may still have read.only=true at the source: a, b");
+        assertThat(model.frozen).containsExactly("a", "b");
+    }
+
+    @Test
+    void aCompletionWithoutAnAnswerLeavesTheSourceFrozen() {
+        Run run = model.promote().until(MirrorChangeOverTest::completes);
+        model.isQuorumDown = true;
+
+        assertThat(run.failure())
+                .hasMessageContaining("it is not known whether")
+                .hasMessageContaining("a, b");
+        assertThat(model.frozen).containsExactly("a", "b");
+    }
+
+    @Test
+    void aPausedBrokerCannotCompleteWhatWasUndone() {
+        Run paused = model.promote().until(MirrorChangeOverTest::completes);
+        model.recover();
+
+        assertThat(paused.failure()).hasMessageContaining("has taken over");
+        assertUndone(model, "at the end");
+    }
+
+    @Test
+    void aPausedBrokerRemovesTheFreezeThatItMakesTooLate() {
+        Run paused = model.promote().until(MirrorChangeOverEffect.SetReadOnly.class::isInstance);
+        model.recover();
+
+        assertThat(paused.failure()).hasMessageContaining("has taken over");
+        assertUndone(model, "at the end");
+    }
+
+    @Test
+    void aReplacedPromotionDoesNotThawWhatItsSuccessorHasPromoted() {
+        Run replaced = model.promote().until(WATCHING);
+        assertThat(model.promote().notes()).isEmpty();
+
+        assertThat(replaced.failure()).hasMessageContaining("has taken over");
+        assertThat(model.frozen).containsExactly("a", "b");
+    }
+
+    @Test
+    void aPromotionFailsIfTheSourceChangesWhileTheCopyStops() {
+        Run written = model.promote().until(MirrorChangeOverEffect.CopyOffsets.class::isInstance);
+        model.sourceEnd++;
+        assertThat(written.failure()).hasMessageContaining("producers still write");
+        assertUndone(model, "after a write");
+
+        model.sourceEnd--;
+        Run thawed = model.promote().until(MirrorChangeOverEffect.CopyOffsets.class::isInstance);
+        model.frozen.remove("b");
+        assertThat(thawed.failure()).hasMessageContaining("read.only was removed from b");
+    }
+
+    @Test
+    void aResumeDuringAPromotionUndoesIt() {
+        Run run = model.promote().until(MirrorChangeOverTest::completes);
+        model.change(new MirrorChange.Switch(MIRROR, Mirror.State.RUNNING));
+
+        assertThat(run.failure()).hasMessageContaining("changed by another command");
+        assertUndone(model, "at the end");
+    }
+
+    @Test
+    void aFailoverNamesTheFreezeOfAnEarlierPromotion() {
+        model.promote().until(WATCHING);
+        model.isSourceDown = true;
+
+        assertThat(model.failOver().notes())
+                .anyMatch(note -> note.contains("read.only=true on these topics of the source: a, b"));
+        assertThat(model.change(new MirrorChange.Remove(MIRROR)).isOk()).isTrue();
+    }
+
+    @Test
+    void aTopicThatStaysMirroredIsThawedAfterAnotherIsPromoted() {
+        model.promote().until(MirrorChangeOverTest::completes);
+        assertThat(model.promote("a").notes()).isEmpty();
+        model.recover();
+
+        assertThat(model.states()).containsExactly(PROMOTED, MIRRORING);
+        assertThat(model.frozen).containsExactly("a");
+    }
+
+    @Test
+    void aSourceThatRefusesTheFreezeIsNamedAndLeavesNothingToUndo() {
+        model.mayAlter = false;
+        model.isTransactionOpen = true;
+        assertThat(model.promote().failure()).hasMessageNotContaining("read.only");
+        assertUndone(model, "after the failure");
+
+        model.isTransactionOpen = false;
+        assertThat(model.promote().notes())
+                .anyMatch(note -> note.startsWith("the source still accepts records for a, b"));
+    }
+
+    @Test
+    void aPromotionDoesNotEndAMirrorThatLacksATopic() {
+        model.copied.add("late");
+
+        assertThat(model.promote().failure()).hasMessageContaining("not mirrored yet: late");
+    }
+
+    @Test
+    void aTopicThatIsNoLongerMirroredIsNamedEvenIfItWasTheLast() {
+        model.skipped.put("restored", "a topic of this name exists here");
+
+        assertThat(model.promote("a", "b").notes())
+                .anyMatch(note -> note.startsWith("topic restored was NOT promoted"));
+        assertThat(model.promote().notes()).anyMatch(note -> note.startsWith("topic restored was NOT promoted"));
+        assertThat(model.mirrorState()).isEqualTo(Mirror.State.ENDED);
+    }
+
+    @Test
+    void belowVersionSixNothingNewIsStoredAndAFreezeIsMentioned() {
+        ModelChangeOver old = new ModelChangeOver(Feature.MIRRORS.version());
+        old.isTransactionOpen = true;
+        assertThat(old.promote().failure()).hasMessageContaining("a transaction is open");
+        assertUndone(old, "after the failure");
+
+        old.promote().until(WATCHING);
+        assertThat(old.promote().failure())
+                .hasMessageContaining("read.only=true at the source already, and keep it: a, b");
+
+        old.isTransactionOpen = false;
+        assertThat(old.promote().notes()).isEmpty();
+        assertThat(old.states()).containsOnly(PROMOTED);
+        assertThat(old.mirrorState()).isEqualTo(Mirror.State.ENDED);
+    }
+
+    private static boolean completes(MirrorChangeOverEffect effect) {
+        return effect instanceof MirrorChangeOverEffect.Submit(List<MirrorChange> changes)
+                && changes.getFirst() instanceof MirrorChange.Complete;
+    }
+
+    /** The run dies when an effect is carried out, and the core has not heard of it. */
+    private static void killAfterEachStep(
+            Function<ModelChangeOver, Run> start, BiConsumer<ModelChangeOver, String> check) {
+        for (int last = 1; ; last++) {
+            ModelChangeOver fresh = new ModelChangeOver(Feature.MIRROR_PROGRESS.version());
+            Run run = start.apply(fresh);
+            for (int step = 1; step < last && !run.isOver(); step++) {
+                run.on(run.act());
+            }
+            if (run.isOver()) {
+                assertThat(last).isGreaterThan(3);
+                return;
+            }
+            var unused = run.act();
+            check.accept(fresh, "step " + last);
+        }
+    }
+
+    private static void assertWholeOrUndone(ModelChangeOver model, TopicLink.State goal, String when) {
+        if (!model.states().contains(goal)) {
+            assertUndone(model, when);
+            return;
+        }
+        assertThat(model.states()).as(when).containsOnly(goal);
+        assertThat(model.link("b").endOffsets()).as(when).containsExactly(END);
+        assertThat(model.mirrorState()).as(when).isEqualTo(Mirror.State.ENDED);
+        assertThat(model.progress().attempt()).as(when).isEmpty();
+        assertThat(model.frozen).as(when).hasSize(goal == PROMOTED ? 2 : 0);
+    }
+
+    private static void assertUndone(ModelChangeOver model, String when) {
+        assertThat(model.states()).as(when).containsOnly(MIRRORING);
+        assertThat(model.frozen).as(when).isEmpty();
+        assertThat(model.progress().attempt()).as(when).isEmpty();
+    }
+}

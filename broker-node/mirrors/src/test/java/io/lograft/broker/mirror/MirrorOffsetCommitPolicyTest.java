@@ -1,0 +1,66 @@
+package io.lograft.broker.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.mirror.SourceCluster.Position;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MirrorOffsetCommitPolicyTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    private final Map<TopicPartition, Long> here = new HashMap<>();
+    private MirrorOffsetCommitPolicy policy = new MirrorOffsetCommitPolicy();
+    private long nowMs;
+
+    @Test
+    void anOffsetIsClampedAndFollowsTheCopy() {
+        assertThat(copy(90, 50)).contains(50L);
+        assertThat(copy(90, 70)).contains(70L);
+        assertThat(copy(90, 100)).contains(90L);
+        assertThat(copy(90, 120)).isEmpty();
+    }
+
+    @Test
+    void aResetAtTheSourceIsCopied() {
+        copy(90, 100);
+        assertThat(copy(10, 100)).contains(10L);
+    }
+
+    @Test
+    void aGroupThatHasMovedHereDoesNotFallBack() {
+        copy(40, 100);
+        here.put(ORDERS, 80L);
+        assertThat(copy(41, 100)).isEmpty();
+        policy = new MirrorOffsetCommitPolicy();
+        assertThat(copy(41, 100)).isEmpty();
+    }
+
+    @Test
+    void anIdleOffsetIsRenewedUnlessItWasResetHere() {
+        copy(40, 100);
+        nowMs += MirrorOffsetCommitPolicy.RENEWAL_MS;
+        assertThat(copy(40, 100)).contains(40L);
+        here.put(ORDERS, 0L);
+        nowMs += MirrorOffsetCommitPolicy.RENEWAL_MS;
+        assertThat(copy(40, 100)).isEmpty();
+    }
+
+    @Test
+    void aNegativeOffsetIsNoPosition() {
+        assertThat(copy(-1, 100)).isEmpty();
+    }
+
+    private Optional<Long> copy(long atSource, long end) {
+        Map<TopicPartition, Position> due =
+                policy.due("g", Map.of(ORDERS, new Position(atSource, "")), Map.of(ORDERS, end), nowMs);
+        Optional<Long> commit =
+                Optional.ofNullable(policy.commits("g", due, here).get(ORDERS)).map(Position::offset);
+        commit.ifPresent(offset -> here.put(ORDERS, offset));
+        policy.done("g", due, nowMs);
+        return commit;
+    }
+}

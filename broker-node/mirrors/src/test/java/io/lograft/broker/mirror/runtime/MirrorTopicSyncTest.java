@@ -1,0 +1,241 @@
+package io.lograft.broker.mirror.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.fuzz.FuzzedState;
+import io.lograft.broker.mirror.MirrorTopicPlan;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterMetadata;
+import io.lograft.broker.service.MirrorLinkSettings;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which topics a mirror creates, refuses and takes back. The source's topic "orders" has two partitions. */
+final class MirrorTopicSyncTest {
+    private static final TopicId AT_SOURCE = new TopicId(7, 7);
+    private static final Mirror FIRST = mirror("first");
+    private static final Mirror SECOND = mirror("second");
+
+    private final FuzzedMetadata metadata = new FuzzedMetadata();
+    private final SortedMap<String, SourceClusterMetadata.Topic> topics = new TreeMap<>();
+    private final Map<String, String> settings = new HashMap<>();
+    private final SourceClusterMetadata view = new SourceClusterMetadata("source-id", List.of(1), topics, Map.of());
+    private final SourceCluster source = source();
+    private final MirrorContext context = new MirrorContext(
+            address -> source,
+            new MirrorMetadataClient(new FuzzedState(metadata), this::submit),
+            null,
+            null,
+            null,
+            new MirrorContext.Settings(
+                    new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                    Map.of("remote.storage.enable", "true"),
+                    Duration.ZERO,
+                    Duration.ZERO,
+                    0),
+            Clock.SYSTEM,
+            new Random(1)::nextLong);
+    private boolean refusesTopics;
+
+    @BeforeEach
+    void mirrorOrders() {
+        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        context.metadata().change(new MirrorChange.Define(FIRST)).join();
+        offer("orders", AT_SOURCE);
+        assertThat(sync(FIRST).apply().join()).isEmpty();
+    }
+
+    @Test
+    void aMirroredTopicGetsWhatEveryNewTopicGetsAndKeepsIt() {
+        assertThat(sync(FIRST).apply().join()).isEmpty();
+
+        assertThat(metadata.image().topic("orders").orElseThrow().configs())
+                .containsEntry("remote.storage.enable", "true");
+    }
+
+    @Test
+    void aTopicThatCannotBeCreatedCountsAsOneToCopy() {
+        offer("late", new TopicId(8, 8));
+        refusesTopics = true;
+        MirrorTopicSync sync = sync(FIRST);
+
+        assertThat(sync.outcome(sync.apply().join()).copied()).containsExactly("late", "orders");
+    }
+
+    @Test
+    void aCopyThatWasDeletedAndCameBackWithoutItsLinkIsNamed() {
+        metadata.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()))
+                .join();
+        metadata.topic(new TopicId(9, 9), "orders", 2);
+
+        assertThat(sync(FIRST).outcome(Map.of()).skipped()).containsOnlyKeys("orders");
+        assertThat(sync(FIRST).leftOut()).containsExactly("orders");
+    }
+
+    @Test
+    void aCopyOfThisClustersTopicIsACircle() {
+        sourceHasMirrored("mirroring", "");
+
+        assertThat(plan()).isInstanceOf(MirrorTopicPlan.Cycle.class);
+    }
+
+    @Test
+    void theWayBackFollowsOnlyTheLaterOfTwoLinks() {
+        sourceHasMirrored("promoted", "5,5");
+        assertThat(plan()).as("while it is mirrored back").isInstanceOf(MirrorTopicPlan.Skip.class);
+
+        end(9, 5);
+        assertThat(plan()).isInstanceOf(MirrorTopicPlan.Skip.class);
+
+        sourceHasMirrored("promoted", "9,5");
+        assertThat(keptOffsets()).containsExactly(9L, 5L);
+        settings.put("read.only", "true");
+        assertThat(plan()).isInstanceOf(MirrorTopicPlan.Skip.class);
+
+        sourceHasMirrored("promoted", "9,6");
+        assertThat(keptOffsets()).containsExactly(9L, 6L);
+    }
+
+    @Test
+    void theWayBackSharesNothingOfAPartitionThatHadFailed() {
+        context.metadata()
+                .change(new MirrorChange.Fail(new PartitionId(orders(), 1), "the source has lost records"))
+                .join();
+        end(3, 4);
+        // The source shows its link as this cluster does.
+        settings.putAll(MirrorLinkSettings.of(metadata.image(), orders()));
+        sourceHasMirrored("failed-over", "8,9");
+
+        assertThat(keptOffsets()).containsExactly(8L, 0L);
+    }
+
+    @Test
+    void theWayBackKeepsACompactedTopicOnlyWhileTheSourceHasAllTombstonesSince() {
+        context.metadata()
+                .change(new MirrorChange.CaughtUp(orders(), new TreeMap<>(Map.of(0, 1_000L, 1, 2_000L))))
+                .join();
+        end(3, 4);
+        settings.putAll(MirrorLinkSettings.of(metadata.image(), orders()));
+        sourceHasMirrored("promoted", "8,9");
+        assertThat(((MirrorTopicPlan.Reverse) plan()).mayMissTombstones()).isFalse();
+
+        settings.put("cleanup.policy", "compact");
+        assertThat(((MirrorTopicPlan.Reverse) plan()).mayMissTombstones()).isTrue();
+
+        settings.put("delete.retention.ms", Long.toString(Long.MAX_VALUE));
+        assertThat(((MirrorTopicPlan.Reverse) plan()).mayMissTombstones()).isFalse();
+        assertThat(((MirrorTopicPlan.Reverse) plan()).caughtUpAtMs()).isEqualTo(Map.of(0, 1_000L, 1, 1_000L));
+    }
+
+    @Test
+    void aCopyGetsTheGapsOfItsSource() {
+        settings.put("offset.gaps", "5,2000000000;");
+
+        assertThat(sync(FIRST).apply().join()).isEmpty();
+
+        assertThat(MirrorLinkSettings.of(metadata.image(), orders())).containsEntry("offset.gaps", "5,2000000000;");
+    }
+
+    private void sourceHasMirrored(String state, String endOffsets) {
+        settings.put("mirror.state", state);
+        settings.put("mirror.source.cluster.ids", FuzzedBroker.CLUSTER);
+        settings.put("mirror.source.topic.id", orders().toString());
+        settings.put("mirror.end.offsets", endOffsets);
+    }
+
+    private void end(long first, long second) {
+        context.metadata()
+                .change(new MirrorChange.Advance(orders(), TopicLink.State.STOPPING, List.of()))
+                .join();
+        context.metadata()
+                .change(new MirrorChange.Advance(orders(), TopicLink.State.FAILED_OVER, List.of(first, second)))
+                .join();
+    }
+
+    private TopicId orders() {
+        return metadata.image().topic("orders").orElseThrow().id();
+    }
+
+    private List<Long> keptOffsets() {
+        return ((MirrorTopicPlan.Reverse) plan()).keptOffsets();
+    }
+
+    private MirrorTopicPlan plan() {
+        return sync(SECOND).plans().get("orders");
+    }
+
+    private MirrorTopicSync sync(Mirror mirror) {
+        return MirrorTopicSync.read(context, mirror, source, view).join();
+    }
+
+    private void offer(String name, TopicId id) {
+        topics.put(
+                name,
+                new SourceClusterMetadata.Topic(
+                        name, id, false, Collections.nCopies(2, new SourceClusterMetadata.Leader(1, 0))));
+    }
+
+    private CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
+        return refusesTopics && command instanceof MetadataCommand.AlterMirror(MirrorChange.LinkNew link)
+                ? CompletableFuture.completedFuture(MetadataCommandReply.refused(
+                        ErrorCode.POLICY_VIOLATION,
+                        "no room for " + link.topic().name()))
+                : metadata.submit(command);
+    }
+
+    /** It only shows its topics and their settings. */
+    private SourceCluster source() {
+        return (SourceCluster) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SourceCluster.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "view" -> CompletableFuture.completedFuture(view);
+                    case "settings" -> CompletableFuture.completedFuture(allSettings());
+                    case "await" -> ((CompletableFuture<?>) arguments[0]).join();
+                    case "close" -> null;
+                    default -> throw new AssertionError(method.getName());
+                });
+    }
+
+    private Map<String, SourceCluster.Settings> allSettings() {
+        Map<String, SourceCluster.Settings> all = new HashMap<>();
+        topics.keySet().forEach(name -> all.put(name, new SourceCluster.Settings(settings, Set.of(), "")));
+        return all;
+    }
+
+    private static Mirror mirror(String name) {
+        return new Mirror(
+                name,
+                new Mirror.Source("source:9092", "", "source-id"),
+                new Mirror.Selection(List.of(), List.of(), List.of()),
+                0,
+                false,
+                Mirror.State.RUNNING);
+    }
+}

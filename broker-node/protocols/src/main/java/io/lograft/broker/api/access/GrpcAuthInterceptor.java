@@ -1,0 +1,247 @@
+package io.lograft.broker.api.access;
+
+import io.grpc.Attributes;
+import io.grpc.ForwardingServerCall;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.BrokerCertificates;
+import io.lograft.broker.access.login.CredentialAuthenticator;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.Lazy;
+import io.lograft.broker.service.LeaderReadinessGate;
+import io.lograft.broker.transport.ConnectionPermit;
+import io.lograft.broker.transport.GrpcCallMemoryLimiter;
+import io.lograft.broker.transport.ProxiedClientAddresses;
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ConnectionMeters;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.wire.CallHeaders;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Authenticates every gRPC call, and applies the {@link RpcAccessRule} of its method before the service sees a request.
+ * Thread-safe.
+ */
+public final class GrpcAuthInterceptor extends ServerTransportFilter implements ServerInterceptor {
+    private static final Attributes.Key<Peer> PEER = Attributes.Key.create("peer");
+
+    /**
+     * The state of a connection. A rejected certificate is checked again on each call, because its CA may have been
+     * added since.
+     */
+    private record Peer(String host, boolean isEncrypted, Lazy<CallerIdentity> certified, ConnectionMeters meters) {}
+
+    private final BrokerAuthorizer authorizer;
+    private final CredentialAuthenticator credentialAuth;
+    private final Optional<BrokerCertificates> certificates;
+    private final ProxiedClientAddresses proxiedAddresses;
+    private final IntPredicate mayUsePlaintext;
+    private final LeaderReadinessGate leaderWaits;
+    private final EventLoop timers;
+    private final Set<AuthorizingServerCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+    private volatile boolean isCutOff;
+
+    /**
+     * Creates the interceptor, and starts reauthorizing open calls periodically.
+     *
+     * @param mayUsePlaintext whether a plaintext peer that claims this broker id is trusted without proof
+     */
+    public GrpcAuthInterceptor(
+            CredentialAuthenticator credentialAuth,
+            Optional<BrokerCertificates> certificates,
+            ProxiedClientAddresses proxiedAddresses,
+            IntPredicate mayUsePlaintext,
+            LeaderReadinessGate leaderWaits,
+            EventLoop timers) {
+        this.authorizer = credentialAuth.authorizer();
+        this.credentialAuth = credentialAuth;
+        this.certificates = certificates;
+        this.proxiedAddresses = proxiedAddresses;
+        this.mayUsePlaintext = mayUsePlaintext;
+        this.leaderWaits = leaderWaits;
+        this.timers = timers;
+        if (authorizer.mode() != SecurityMode.OPEN) {
+            timers.scheduleEvery(
+                    BrokerAuthorizer.RECHECK_INTERVAL_MS, () -> open.forEach(AuthorizingServerCall::reauthorize));
+        }
+    }
+
+    /** Ends and rejects client calls as {@link IsolatedBrokerCallPolicy} specifies. Idempotent. */
+    public void rejectClients() {
+        if (!isCutOff) {
+            isCutOff = true;
+            open.stream()
+                    .filter(call -> IsolatedBrokerCallPolicy.isEnded(call.getMethodDescriptor()))
+                    .forEach(call -> call.endBetweenEvents(IsolatedBrokerCallPolicy.FAILURE));
+        }
+    }
+
+    /** Undoes {@link #rejectClients}. */
+    public void acceptClients() {
+        isCutOff = false;
+    }
+
+    @Override
+    public Attributes transportReady(Attributes connection) {
+        InetSocketAddress remote = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        InetSocketAddress local = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+        InetSocketAddress origin = proxiedAddresses.originOf(remote, local);
+        Optional<CallerIdentity> bySasl = proxiedAddresses.userOf(remote, local);
+        String host = origin.getAddress().getHostAddress();
+        ConnectionMeters meters = new ConnectionMeters(authorizer.clients(), ClientKey.GRPC, host, origin.getPort());
+        SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        Lazy<CallerIdentity> certified = new Lazy<>(() -> session == null
+                ? bySasl.orElseGet(() -> CallerIdentity.anonymous(host))
+                : certificates.orElseThrow().identify(session, host));
+        return connection.toBuilder()
+                .set(PEER, new Peer(host, session != null, certified, meters))
+                .build();
+    }
+
+    @Override
+    public void transportTerminated(Attributes connection) {
+        // A connection that ends during its handshake has no attributes.
+        if (connection != null && connection.get(PEER) != null) {
+            connection.get(PEER).meters().close();
+        }
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        RpcAccessRule<Q, R> rule = RpcAccessRules.of(method);
+        if (rule.audience() == RpcAccessRule.Audience.ANYBODY) {
+            return authorizer.isEnforcing() ? serveWithoutReading(call, headers, next) : next.startCall(call, headers);
+        }
+        if (rule.audience() == RpcAccessRule.Audience.BROKERS && !authorizer.isEnforcing()) {
+            GrpcCallMemoryLimiter.permitOf(call).ifPresent(ConnectionPermit::admitUnverified);
+            return next.startCall(call, headers);
+        }
+        Peer peer = call.getAttributes().get(PEER);
+        OptionalInt claimed = peer.isEncrypted() ? OptionalInt.empty() : claimedBroker(headers);
+        BooleanSupplier isTransportAllowed = () -> claimed.stream().allMatch(mayUsePlaintext);
+        GrpcCallMetrics usage = new GrpcCallMetrics(authorizer, method);
+        AuthorizingServerCall<Q, R> gated =
+                new AuthorizingServerCall<>(call, rule, usage, leaderWaits, timers, isTransportAllowed, open::remove);
+        open.add(gated);
+        if (!isTransportAllowed.getAsBoolean()) {
+            gated.end(new Failure(
+                    ErrorCode.UNAVAILABLE,
+                    "this broker has security.mode=required, and accepts no plaintext from broker "
+                            + claimed.getAsInt()));
+            return gated.listener();
+        }
+        if (authorizer.lackOfMetadata().isPresent() && !StartupCallPolicy.isServed(method)) {
+            gated.end(new Failure(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
+            return gated.listener();
+        }
+        if (isCutOff && IsolatedBrokerCallPolicy.isRefused(method)) {
+            gated.end(IsolatedBrokerCallPolicy.FAILURE);
+            return gated.listener();
+        }
+        credentialAuth
+                .admit(
+                        "grpc",
+                        peer.host(),
+                        () -> identify(peer, claimed, headers)
+                                .thenApply(identity -> effectiveIdentity(identity, headers)))
+                .thenApply(identity -> admitted(call, identity, headers, claimed))
+                .whenComplete((identity, failure) -> {
+                    if (failure != null) {
+                        gated.end(RequestFailedException.in(failure));
+                        return;
+                    }
+                    boolean isCharged =
+                            headers.containsKey(CallHeaders.ON_BEHALF_OF) && headers.containsKey(CallHeaders.CHARGED);
+                    String clientId = Objects.toString(headers.get(CallHeaders.CLIENT_ID), "");
+                    ClientMeter meter = usage.identified(identity, clientId, headers, peer.meters());
+                    gated.start(
+                            new Caller(authorizer, identity, clientId, method.getBareMethodName(), isCharged, meter),
+                            () -> next.startCall(gated, headers));
+                });
+        return gated.listener();
+    }
+
+    /**
+     * Serves an empty health check instead of reading an unauthenticated client's request, which could be megabytes
+     * long. All services are as healthy as their broker.
+     */
+    private static <Q, R> ServerCall.Listener<Q> serveWithoutReading(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        ServerCall.Listener<Q> service = next.startCall(
+                new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void request(int messages) {}
+                },
+                headers);
+        service.onMessage(call.getMethodDescriptor().parseRequest(InputStream.nullInputStream()));
+        service.onHalfClose();
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Throws {@link RequestFailedException} if the broker has no room for another client's connection. */
+    private static CallerIdentity admitted(
+            ServerCall<?, ?> call, CallerIdentity identity, Metadata headers, OptionalInt claimed) {
+        GrpcCallMemoryLimiter.permitOf(call).ifPresent(permit -> {
+            if (claimed.isPresent()) {
+                permit.admitUnverified();
+            } else if (headers.containsKey(CallHeaders.ON_BEHALF_OF)) {
+                permit.admitBroker();
+            }
+            permit.admit(identity).ifPresent(why -> {
+                permit.close();
+                throw new RequestFailedException(why);
+            });
+        });
+        return identity;
+    }
+
+    private static OptionalInt claimedBroker(Metadata headers) {
+        String id = Objects.toString(headers.get(CallHeaders.PLAINTEXT_BROKER), "");
+        boolean isId = !id.isEmpty() && id.matches("[0-9]{1,10}") && Long.parseLong(id) <= Integer.MAX_VALUE;
+        return isId ? OptionalInt.of(Integer.parseInt(id)) : OptionalInt.empty();
+    }
+
+    private CompletableFuture<CallerIdentity> identify(Peer peer, OptionalInt claimed, Metadata headers) {
+        if (claimed.isPresent()) {
+            return CompletableFuture.completedFuture(CallerIdentity.broker(claimed.getAsInt(), peer.host()));
+        }
+        String authorization = headers.get(CallHeaders.AUTHORIZATION);
+        CallerIdentity certified = peer.certified().value();
+        return credentialAuth.shouldUseHeader(authorization, peer.isEncrypted())
+                ? credentialAuth.byHeader(authorization, peer.isEncrypted(), peer.host())
+                : CompletableFuture.completedFuture(certified);
+    }
+
+    private static CallerIdentity effectiveIdentity(CallerIdentity identity, Metadata headers) {
+        String other = headers.get(CallHeaders.ON_BEHALF_OF);
+        if (other != null && !identity.isBroker()) {
+            throw RequestFailedException.unauthenticated(
+                    "only brokers may call on behalf of others, and " + identity.principal() + " is not a broker");
+        }
+        return other == null ? identity : CallerIdentity.parse(other);
+    }
+}

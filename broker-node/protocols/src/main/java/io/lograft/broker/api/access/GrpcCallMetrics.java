@@ -1,0 +1,108 @@
+package io.lograft.broker.api.access;
+
+import com.google.protobuf.Message;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lograft.broker.access.BrokerAuthorizer;
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
+import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.broker.usage.ConnectionMeters;
+import io.lograft.broker.usage.RequestMeters;
+import io.lograft.wire.CallHeaders;
+import io.lograft.wire.GrpcErrors;
+
+/**
+ * Records the metrics of one gRPC call, by method and by client. Thread-safe.
+ *
+ * <p>Calls between brokers are not counted. Neither are calls that the simple API makes for a client, whose original
+ * call is already counted. A relayed call is counted by the broker that serves it.
+ */
+final class GrpcCallMetrics {
+    private final BrokerAuthorizer authorizer;
+    private final MethodDescriptor<?, ?> method;
+    private final long startNs = System.nanoTime();
+
+    /** Null while the call does not count. */
+    private volatile RequestMeters.Kind kind;
+
+    private volatile ClientMeter meter = ClientMeter.UNCOUNTED;
+    private volatile boolean isIdentified;
+
+    /** Null unless a broker makes the call for a client. */
+    private ConnectionMeters callMeters;
+
+    private boolean isTerminated;
+
+    GrpcCallMetrics(BrokerAuthorizer authorizer, MethodDescriptor<?, ?> method) {
+        this.authorizer = authorizer;
+        this.method = method;
+    }
+
+    /** Attributes the call to its authenticated caller, and returns that client's meter. */
+    synchronized ClientMeter identified(
+            CallerIdentity who, String clientId, Metadata headers, ConnectionMeters connection) {
+        isIdentified = true;
+        boolean isOnBehalf = headers.containsKey(CallHeaders.ON_BEHALF_OF);
+        if (isTerminated || who.isBroker() || (isOnBehalf && headers.containsKey(CallHeaders.CHARGED))) {
+            return meter;
+        }
+        if (isOnBehalf) {
+            callMeters = new ConnectionMeters(authorizer.clients(), ClientKey.GRPC, who.host(), 0);
+            callMeters.setSoftware(ClientSoftware.ofUserAgent(headers.get(CallHeaders.CALLERS_AGENT)));
+        } else if (!connection.knowsSoftware()) {
+            connection.setSoftware(ClientSoftware.ofUserAgent(headers.get(CallHeaders.USER_AGENT)));
+        }
+        meter = (isOnBehalf ? callMeters : connection).of(who.name(), clientId);
+        if (!method.getFullMethodName().startsWith(GrpcRelayHandlerRegistry.PREFIX)) {
+            kind = authorizer.requests().ofGrpc(method.getBareMethodName());
+        }
+        return meter;
+    }
+
+    void received(Object request) {
+        RequestMeters.Kind counted = kind;
+        if (counted != null) {
+            counted.arrived();
+            meter.received(sizeOf(request));
+        }
+    }
+
+    void sent(Object response) {
+        if (kind != null) {
+            meter.sent(sizeOf(response));
+        }
+    }
+
+    /** Returns the serialized size, or 0 for a request that could not be decoded. */
+    private static int sizeOf(Object message) {
+        return message instanceof Message decoded ? decoded.getSerializedSize() : 0;
+    }
+
+    /** Records the duration and the error of a call that the broker ends. */
+    void ended(Status status, Metadata trailers) {
+        // A failed authentication is counted for the method, but not for any client.
+        RequestMeters.Kind counted = isIdentified ? kind : authorizer.requests().ofGrpc(method.getBareMethodName());
+        if (counted == null) {
+            return;
+        }
+        if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+            counted.took(System.nanoTime() - startNs);
+        }
+        if (!status.isOk()) {
+            counted.failed(
+                    GrpcErrors.of(status.asRuntimeException(trailers)).code().name());
+        }
+    }
+
+    /** Releases the call's meters, whichever side has ended it. */
+    synchronized void terminated() {
+        isTerminated = true;
+        if (callMeters != null) {
+            callMeters.close();
+        }
+    }
+}

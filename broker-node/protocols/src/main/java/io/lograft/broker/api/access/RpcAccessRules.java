@@ -1,0 +1,425 @@
+package io.lograft.broker.api.access;
+
+import static io.lograft.access.Operation.ALTER;
+import static io.lograft.access.Operation.ALTER_ACCESS;
+import static io.lograft.access.Operation.ALTER_CONFIGS;
+import static io.lograft.access.Operation.DELETE;
+import static io.lograft.access.Operation.DESCRIBE;
+import static io.lograft.access.Operation.DESCRIBE_CONFIGS;
+import static io.lograft.access.Operation.READ;
+import static io.lograft.access.Operation.WRITE;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.ControllerMutationCosts;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
+import io.lograft.proto.v1.AddPartitionsRequest;
+import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.BackupServiceGrpc;
+import io.lograft.proto.v1.BalanceServiceGrpc;
+import io.lograft.proto.v1.CommitOffsetsRequest;
+import io.lograft.proto.v1.ConsumerHeartbeatRequest;
+import io.lograft.proto.v1.ControllerServiceGrpc;
+import io.lograft.proto.v1.DeleteOffsetsRequest;
+import io.lograft.proto.v1.DescribeTransactionRequest;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
+import io.lograft.proto.v1.FetchOffsetsRequest;
+import io.lograft.proto.v1.FetchServiceGrpc;
+import io.lograft.proto.v1.FindCoordinatorRequest;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.HeartbeatRequest;
+import io.lograft.proto.v1.HistoryServiceGrpc;
+import io.lograft.proto.v1.InitTransactionsRequest;
+import io.lograft.proto.v1.JoinGroupRequest;
+import io.lograft.proto.v1.LastSequencesRequest;
+import io.lograft.proto.v1.LeaveGroupRequest;
+import io.lograft.proto.v1.LogDirectoryServiceGrpc;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.OperationsServiceGrpc;
+import io.lograft.proto.v1.ProduceResponse;
+import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.PublishRequest;
+import io.lograft.proto.v1.QueuePeerServiceGrpc;
+import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.QuorumServiceGrpc;
+import io.lograft.proto.v1.RemoteStorageServiceGrpc;
+import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.lograft.proto.v1.RestoreClusterRequest;
+import io.lograft.proto.v1.RestoreServiceGrpc;
+import io.lograft.proto.v1.SchemaLogServiceGrpc;
+import io.lograft.proto.v1.SchemaServiceGrpc;
+import io.lograft.proto.v1.SecurityServiceGrpc;
+import io.lograft.proto.v1.SyncGroupRequest;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactionPeerServiceGrpc;
+import io.lograft.proto.v1.TransactionServiceGrpc;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The table of the permissions and quotas of all gRPC methods, as documented in {@code docs/operations/security.md}. A
+ * method without a rule is denied.
+ */
+final class RpcAccessRules {
+    private static final Map<String, RpcAccessRule<?, ?>> RULES = new HashMap<>();
+
+    static {
+        records();
+        metadata();
+        groups();
+        queues();
+        transactions();
+        administration();
+        mirrors();
+        remoteStorage();
+        restores();
+        schemas();
+        operations();
+        betweenBrokers();
+    }
+
+    private RpcAccessRules() {}
+
+    @SuppressWarnings("unchecked") // The key names the method, and with it its types.
+    static <Q, R> RpcAccessRule<Q, R> of(MethodDescriptor<Q, R> method) {
+        String name = method.getFullMethodName();
+        RpcAccessRule<Q, R> rule = (RpcAccessRule<Q, R>) RULES.get(name);
+        if (rule != null) {
+            return rule;
+        }
+        if (name.equals("grpc.health.v1.Health/Check")) {
+            return new RpcAccessRule<>(RpcAccessRule.Audience.ANYBODY);
+        }
+        boolean needsNoRight = name.startsWith("grpc.reflection.")
+                || name.startsWith("grpc.health.")
+                || name.startsWith(GrpcRelayHandlerRegistry.PREFIX);
+        return new RpcAccessRule<>(needsNoRight ? RpcAccessRule.Audience.SIGNED_IN : RpcAccessRule.Audience.NOBODY);
+    }
+
+    private static void records() {
+        // A producer id grants no access, and denying a batch later gives an error that names the topic.
+        users(ProduceServiceGrpc.getAllocateProducerIdMethod());
+        users(ProduceServiceGrpc.getProduceMethod())
+                .filtersRequest(ProduceFetchAclChecks::produce)
+                .sendsWhileThrottled(
+                        ProduceResponse.newBuilder().setThrottled(true).build())
+                .writesRecords();
+        users(ProduceServiceGrpc.getAppendAtOffsetMethod())
+                .checks(ProduceFetchAclChecks::append)
+                .writesRecords();
+        users(FetchServiceGrpc.getFetchMethod())
+                .filtersRequest(ProduceFetchAclChecks::fetch)
+                .readsRecords();
+        users(LogServiceGrpc.getPublishOneMethod())
+                .onTopic(WRITE, PublishOneRequest::getTopic)
+                .writesRecords();
+        users(LogServiceGrpc.getPublishMethod())
+                .onTopic(WRITE, PublishRequest::getTopic)
+                .checks(ProduceFetchAclChecks::producerName)
+                .writesRecords();
+        users(LogServiceGrpc.getPublishBatchMethod())
+                .checks(ProduceFetchAclChecks::publishBatch)
+                .writesRecords();
+        users(LogServiceGrpc.getLastSequencesMethod()).onTopic(DESCRIBE, LastSequencesRequest::getTopic);
+        users(LogServiceGrpc.getFetchOneMethod())
+                .checks(ProduceFetchAclChecks::fetchOne)
+                .readsRecords();
+        users(LogServiceGrpc.getSubscribeMethod())
+                .checks(ProduceFetchAclChecks::subscribe)
+                .readsRecords();
+    }
+
+    private static void metadata() {
+        users(MetadataServiceGrpc.getDescribeClusterMethod()).filtersResponse(ResponseAclFilters::cluster);
+        users(MetadataServiceGrpc.getListTopicsMethod()).filtersResponse(ResponseAclFilters::topicList);
+        users(MetadataServiceGrpc.getDescribeTopicsMethod())
+                .filtersRequest(PerItemAclChecks::describeTopics)
+                .filtersResponse(ResponseAclFilters::topics);
+        users(MetadataServiceGrpc.getWatchMetadataMethod()).filtersResponse(ResponseAclFilters::metadataUpdate);
+        users(MetadataServiceGrpc.getListOffsetsMethod()).filtersRequest(PerItemAclChecks::listOffsets);
+    }
+
+    private static void groups() {
+        users(GroupServiceGrpc.getFindCoordinatorMethod()).onGroup(DESCRIBE, FindCoordinatorRequest::getGroupId);
+        users(GroupServiceGrpc.getConsumerHeartbeatMethod())
+                .onGroup(READ, ConsumerHeartbeatRequest::getGroupId)
+                .checks((call, request) ->
+                        request.getTopicsList().forEach(topic -> call.require(DESCRIBE, Resource.topic(topic))));
+        users(GroupServiceGrpc.getJoinGroupMethod()).onGroup(READ, JoinGroupRequest::getGroupId);
+        users(GroupServiceGrpc.getSyncGroupMethod()).onGroup(READ, SyncGroupRequest::getGroupId);
+        users(GroupServiceGrpc.getHeartbeatMethod()).onGroup(READ, HeartbeatRequest::getGroupId);
+        users(GroupServiceGrpc.getLeaveGroupMethod()).onGroup(READ, LeaveGroupRequest::getGroupId);
+        users(GroupServiceGrpc.getCommitOffsetsMethod())
+                .onGroup(READ, CommitOffsetsRequest::getGroupId)
+                .filtersRequest(PerItemAclChecks::commitOffsets);
+        users(GroupServiceGrpc.getFetchOffsetsMethod())
+                .onGroup(DESCRIBE, FetchOffsetsRequest::getGroupId)
+                .checks(PerItemAclChecks::fetchOffsets);
+        users(GroupServiceGrpc.getListGroupsMethod()).filtersResponse(ResponseAclFilters::groupList);
+        users(GroupServiceGrpc.getDescribeGroupsMethod())
+                .filtersRequest(PerItemAclChecks::describeGroups)
+                .filtersResponse(ResponseAclFilters::groups);
+        users(GroupServiceGrpc.getDeleteGroupsMethod()).filtersRequest(PerItemAclChecks::deleteGroups);
+        users(GroupServiceGrpc.getDeleteOffsetsMethod())
+                .onGroup(Operation.DELETE, DeleteOffsetsRequest::getGroupId)
+                .checks((call, request) -> request.getPartitionsList()
+                        .forEach(topic -> PerItemAclChecks.refusal(call, READ, topic.getTopicId())
+                                .ifPresent(RequestFailedException::raise)));
+    }
+
+    private static void queues() {
+        users(QueueServiceGrpc.getLeaseRecordsMethod())
+                .checks(QueueAclChecks::lease)
+                .readsRecords();
+        users(QueueServiceGrpc.getSettleRecordsMethod()).checks(QueueAclChecks::settle);
+        users(QueueServiceGrpc.getQueueHeartbeatMethod()).checks(QueueAclChecks::heartbeat);
+        users(QueueServiceGrpc.getCreateQueueMethod())
+                .checks(QueueAclChecks::create)
+                .changesMetadata();
+        users(QueueServiceGrpc.getAlterQueueMethod())
+                .checks((call, request) -> call.require(ALTER_CONFIGS, Resource.group(request.getQueue()), request))
+                .changesMetadata();
+        users(QueueServiceGrpc.getDescribeQueueMethod())
+                .onGroup(DESCRIBE, request -> request.getQueue())
+                .filtersResponse(QueueAclChecks::described);
+        users(QueueServiceGrpc.getCommandQueueMethod()).checks(QueueAclChecks::command);
+        // The service authorizes the topics, because only the queue's store knows them.
+        users(QueueServiceGrpc.getRedriveQueueMethod()).onGroup(READ, request -> request.getQueue());
+        users(QueueServiceGrpc.getResetQueueMethod()).checks(QueueAclChecks::reset);
+        users(QueueServiceGrpc.getDeleteQueueMethod()).onGroup(DELETE, request -> request.getQueue());
+        users(LogServiceGrpc.getWorkMethod()).checks(QueueAclChecks::work).readsRecords();
+        users(LogServiceGrpc.getReceiveOneMethod())
+                .checks(QueueAclChecks::receiveOne)
+                .readsRecords();
+        // The topic is in the receipt, and is authorized when the gateway settles on the caller's behalf.
+        users(LogServiceGrpc.getSettleOneMethod()).onGroup(READ, request -> request.getQueue());
+    }
+
+    private static void transactions() {
+        users(TransactionServiceGrpc.getFindTransactionCoordinatorMethod()).checks(TransactionAclChecks::find);
+        users(TransactionServiceGrpc.getInitTransactionsMethod())
+                .onTransactionalId(WRITE, InitTransactionsRequest::getTransactionalId);
+        users(TransactionServiceGrpc.getAddToTransactionMethod())
+                .onTransactionalId(WRITE, request -> request.getHandle().getTransactionalId())
+                .checks(TransactionAclChecks::add);
+        users(TransactionServiceGrpc.getCommitInTransactionMethod())
+                .onTransactionalId(WRITE, request -> request.getHandle().getTransactionalId())
+                .checks(TransactionAclChecks::commit);
+        users(TransactionServiceGrpc.getEndTransactionMethod())
+                .onTransactionalId(WRITE, request -> request.getHandle().getTransactionalId());
+        users(TransactionServiceGrpc.getDescribeTransactionMethod())
+                .onTransactionalId(DESCRIBE, DescribeTransactionRequest::getTransactionalId)
+                .filtersResponse(TransactionAclChecks::described);
+        users(TransactionServiceGrpc.getListTransactionsMethod()).filtersResponse(TransactionAclChecks::listed);
+        users(TransactionServiceGrpc.getAbortTransactionMethod())
+                .onCluster(ALTER)
+                .filtersResponse(TransactionAclChecks::aborted);
+        users(TransactionServiceGrpc.getListOpenTransactionsMethod())
+                .checks((call, request) -> PerItemAclChecks.refusal(call, DESCRIBE, request.getTopicId())
+                        .ifPresent(RequestFailedException::raise))
+                .filtersResponse(TransactionAclChecks::open);
+        users(LogServiceGrpc.getTransactMethod())
+                .onTransactionalId(WRITE, TransactRequest::getTransactionalId)
+                .checks(TransactionAclChecks::transact)
+                .writesRecords();
+    }
+
+    private static void administration() {
+        users(AdminServiceGrpc.getCreateTopicsMethod())
+                .filtersRequest(PerItemAclChecks::createTopics)
+                .changesMetadata((image, request) -> request.getTopicsList().stream()
+                        .mapToInt(topic -> ControllerMutationCosts.toCreate(
+                                image.topic(topic.getName()),
+                                request.getValidateOnly() ? 1 : topic.getPartitionCount()))
+                        .sum());
+        users(AdminServiceGrpc.getDeleteTopicsMethod())
+                .filtersRequest(PerItemAclChecks::deleteTopics)
+                .changesMetadata((image, request) -> request.getNamesList().stream()
+                        .mapToInt(name -> ControllerMutationCosts.toDelete(image.topic(name)))
+                        .sum());
+        users(AdminServiceGrpc.getAddPartitionsMethod())
+                .onTopic(ALTER, AddPartitionsRequest::getTopic)
+                .changesMetadata((image, request) ->
+                        ControllerMutationCosts.toGrow(image.topic(request.getTopic()), request.getPartitionCount()));
+        users(AdminServiceGrpc.getAlterTopicMethod())
+                .onTopic(ALTER_CONFIGS, AlterTopicRequest::getTopic)
+                .changesMetadata();
+        users(AdminServiceGrpc.getDeleteRecordsMethod()).filtersRequest(PerItemAclChecks::deleteRecords);
+        users(AdminServiceGrpc.getDescribeQuorumMethod()).onCluster(DESCRIBE);
+        users(AdminServiceGrpc.getDescribeFencingMethod()).onCluster(DESCRIBE);
+        users(AdminServiceGrpc.getElectLeadersMethod()).onCluster(ALTER).changesMetadata();
+        users(AdminServiceGrpc.getReassignPartitionsMethod()).onCluster(ALTER).changesMetadata();
+        users(BalanceServiceGrpc.getDescribeBalanceMethod()).onCluster(DESCRIBE);
+        users(BalanceServiceGrpc.getRebalanceClusterMethod()).onCluster(ALTER);
+        users(BalanceServiceGrpc.getSetMaintenanceMethod()).onCluster(ALTER);
+        users(BalanceServiceGrpc.getRetireBrokerMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getDrainBrokerMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getUndrainBrokerMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getForgetBrokerMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getAddVoterMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getRemoveVoterMethod()).onCluster(ALTER);
+        users(AdminServiceGrpc.getTransferMetadataLeadershipMethod()).onCluster(ALTER);
+        users(LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod()).onCluster(DESCRIBE);
+        users(LogDirectoryServiceGrpc.getMoveReplicaMethod()).onCluster(ALTER);
+    }
+
+    private static void mirrors() {
+        users(MirrorServiceGrpc.getCreateMirrorMethod())
+                .onCluster(ALTER)
+                .checks((call, request) -> {
+                    if (request.getAcls() || request.getUsers()) {
+                        call.require(ALTER_ACCESS, Resource.CLUSTER);
+                    }
+                })
+                .changesMetadata();
+        users(MirrorServiceGrpc.getDescribeMirrorsMethod()).onCluster(DESCRIBE);
+        users(MirrorServiceGrpc.getAlterMirrorMethod())
+                .onCluster(ALTER)
+                .checks((call, request) -> {
+                    if (request.hasAccess()) {
+                        call.require(ALTER_ACCESS, Resource.CLUSTER);
+                    }
+                })
+                .changesMetadata();
+        users(MirrorServiceGrpc.getEndMirrorMethod()).onCluster(ALTER).changesMetadata();
+        // It reads the source with the mirror's credentials.
+        users(MirrorServiceGrpc.getVerifyMirrorMethod()).onCluster(ALTER);
+        brokers(MirrorServiceGrpc.getReportCopiesMethod());
+    }
+
+    private static void remoteStorage() {
+        users(RemoteStorageServiceGrpc.getDescribeStorageMethod()).onCluster(DESCRIBE);
+        // Both send requests to the store with the brokers' credentials, which may cost money.
+        users(RemoteStorageServiceGrpc.getCheckStorageMethod()).onCluster(ALTER);
+        users(RemoteStorageServiceGrpc.getVerifyStorageMethod()).onCluster(ALTER);
+        brokers(RemoteStorageServiceGrpc.getProbeStorageMethod());
+        users(BackupServiceGrpc.getTakeRestorePointMethod()).onCluster(ALTER);
+        brokers(BackupServiceGrpc.getReadPointPartsMethod());
+    }
+
+    private static void restores() {
+        // The permission to create a topic must not reveal deleted records.
+        users(RestoreServiceGrpc.getRestoreTopicMethod())
+                .checks((call, request) -> {
+                    call.require(ALTER, Resource.CLUSTER, request);
+                    if (!request.getNewName().isEmpty()) {
+                        // Under a new name the records leave the protection of their ACLs.
+                        call.require(READ, Resource.topic(request.getName()), request);
+                        call.require(WRITE, Resource.topic(request.getNewName()), request);
+                    }
+                })
+                .changesMetadata();
+        users(RestoreServiceGrpc.getFindDeletedTopicMethod()).onCluster(DESCRIBE);
+        // The permission to delete a topic must not be enough to make the deletion irreversible.
+        users(RestoreServiceGrpc.getPurgeTopicMethod())
+                .checks((call, request) -> {
+                    call.require(ALTER, Resource.CLUSTER, request);
+                    call.require(DELETE, Resource.topic(request.getName()), request);
+                })
+                .changesMetadata();
+        users(RestoreServiceGrpc.getRestoreClusterMethod())
+                .checks((call, request) -> {
+                    // A wrong URL may have credentials in it, which must not reach the audit log.
+                    RestoreClusterRequest shown = request.toBuilder().clearUrl().build();
+                    Stream.of(ALTER, ALTER_ACCESS, ALTER_CONFIGS)
+                            .forEach(operation -> call.require(operation, Resource.CLUSTER, shown));
+                })
+                .changesMetadata();
+    }
+
+    /** Adds the schema registry's rules. The service authorizes each subject itself, as it does for the REST API. */
+    private static void schemas() {
+        SchemaServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> users(method));
+        SchemaLogServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> brokers(method));
+    }
+
+    private static void operations() {
+        users(OperationsServiceGrpc.getListEventsMethod()).onCluster(DESCRIBE);
+        users(OperationsServiceGrpc.getListProblemsMethod()).onCluster(DESCRIBE);
+        users(DiagnosticsServiceGrpc.getListClientsMethod()).onCluster(DESCRIBE);
+        users(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod())
+                .onCluster(DESCRIBE)
+                .onCluster(DESCRIBE_CONFIGS);
+        users(OperationsServiceGrpc.getDescribeLoadMethod()).filtersResponse(ResponseAclFilters::load);
+        // The service itself leaves out what the caller may not see.
+        users(HistoryServiceGrpc.getDescribeHistoryMethod());
+        users(HistoryServiceGrpc.getListLagsMethod());
+        users(OperationsServiceGrpc.getDescribeSettingsMethod())
+                .checks((call, request) -> call.require(
+                        DESCRIBE_CONFIGS,
+                        request.hasBrokerId() ? Resource.CLUSTER : Resource.topic(request.getTopic())));
+        users(OperationsServiceGrpc.getAlterBrokerSettingsMethod())
+                .onCluster(ALTER_CONFIGS)
+                .changesMetadata();
+        users(OperationsServiceGrpc.getListPolicyViolationsMethod()).filtersResponse(ResponseAclFilters::violations);
+        users(OperationsServiceGrpc.getUpgradeMetadataMethod()).onCluster(ALTER);
+        // A backup has the hashes of all passwords.
+        users(OperationsServiceGrpc.getSaveMetadataMethod()).onCluster(ALTER_ACCESS);
+        users(SecurityServiceGrpc.getAlterAccessMethod())
+                .checks((call, request) -> Stream.concat(
+                                request.getPutList().stream(), request.getRemoveList().stream())
+                        .map(item -> item.hasQuota() ? ALTER_CONFIGS : ALTER_ACCESS)
+                        .distinct()
+                        .forEach(operation -> call.require(operation, Resource.CLUSTER)));
+        users(SecurityServiceGrpc.getDescribeAccessMethod())
+                .onCluster(DESCRIBE)
+                .filtersResponse(ResponseAclFilters::access);
+        users(SecurityServiceGrpc.getExplainAccessMethod()).onCluster(DESCRIBE);
+        users(SecurityServiceGrpc.getDescribeSecurityMethod()).onCluster(DESCRIBE);
+    }
+
+    private static void betweenBrokers() {
+        brokers(ControllerServiceGrpc.getSessionMethod()).checks((call, request) -> {
+            if (request.hasRegister()) {
+                requireBroker(call.caller(), request.getRegister().getBrokerId());
+            }
+        });
+        brokers(ControllerServiceGrpc.getSubmitMethod());
+        brokers(ControllerServiceGrpc.getBarrierMethod());
+        brokers(ControllerServiceGrpc.getAwaitMetadataMethod());
+        brokers(ControllerServiceGrpc.getFindControllerMethod());
+        brokers(ControllerServiceGrpc.getProbeMethod());
+        brokers(ControllerServiceGrpc.getDescribeVoterMethod());
+        brokers(BalanceServiceGrpc.getReportDisksMethod());
+        brokers(QuorumServiceGrpc.getChangeVotersMethod());
+        brokers(QuorumServiceGrpc.getPrepareVoterMethod());
+        brokers(TransactionPeerServiceGrpc.getConsultMethod());
+        brokers(QueuePeerServiceGrpc.getAskAboutQueueMethod());
+        brokers(ReplicationServiceGrpc.getVerifyReplicaMethod());
+        brokers(ReplicationServiceGrpc.getReplicateMethod()).checks((call, request) -> {
+            if (request.hasHello()) {
+                requireBroker(call.caller(), request.getHello().getBrokerId());
+            }
+        });
+    }
+
+    private static void requireBroker(Caller caller, int id) {
+        if (!caller.identity().isBroker(id)) {
+            RpcAccessRule.refuse(
+                    caller,
+                    "speaks for broker " + id + " with the certificate of "
+                            + caller.identity().name());
+        }
+    }
+
+    private static <Q, R> RpcAccessRule<Q, R> users(MethodDescriptor<Q, R> method) {
+        return add(method, new RpcAccessRule<>(RpcAccessRule.Audience.SIGNED_IN));
+    }
+
+    private static <Q, R> RpcAccessRule<Q, R> brokers(MethodDescriptor<Q, R> method) {
+        return add(method, new RpcAccessRule<>(RpcAccessRule.Audience.BROKERS));
+    }
+
+    private static <Q, R> RpcAccessRule<Q, R> add(MethodDescriptor<Q, R> method, RpcAccessRule<Q, R> rule) {
+        RULES.put(method.getFullMethodName(), rule);
+        return rule;
+    }
+}

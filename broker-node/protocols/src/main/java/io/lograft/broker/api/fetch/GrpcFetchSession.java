@@ -1,0 +1,367 @@
+package io.lograft.broker.api.fetch;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.api.BrokerClusterView;
+import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.service.read.FetchStartPosition;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.transport.GrpcCallerContext;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.FetchPosition;
+import io.lograft.proto.v1.FetchRemoval;
+import io.lograft.proto.v1.FetchRequest;
+import io.lograft.proto.v1.FetchResponse;
+import io.lograft.proto.v1.FetchedPartition;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import io.lograft.wire.WireIsolation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Serves one gRPC fetch stream. Pushes committed batches, round-robin across partitions, while the client has credit
+ * and the stream is writable. Everything except the gRPC callbacks runs on the session's loop, which owns the state.
+ */
+public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
+    private static final int PARTITION_BYTES_DEFAULT = 1 << 20;
+    private static final int PARTITION_BYTES_MAX = 8 << 20;
+    private static final int POSITIONS_MAX = 100_000;
+    private static final long RETRY_BACKOFF_MS = 20;
+    /** Smaller pieces of several partitions share a response. A larger one has a response to itself. */
+    private static final int SHARED_BYTES_MAX = 32 << 10;
+    /** The errors that are sent with a leader hint. */
+    private static final Set<ErrorCode> HINTED = Set.of(
+            ErrorCode.NOT_LEADER, ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION);
+
+    /** The parts that all sessions of a broker share. */
+    public record Environment(
+            PartitionReader reader, BrokerClusterView cluster, BrokerMetrics metrics, FetchSendBufferLimiter backlog) {}
+
+    private final Environment environment;
+    private final EventLoop loop;
+    private final ServerCallStreamObserver<FetchResponse> observer;
+    private final Optional<Caller> caller = GrpcCallerContext.current();
+    private final AtomicBoolean isPumpQueued = new AtomicBoolean();
+    /** The partitions whose cursors have signalled a change since the last pump. */
+    private final Set<PartitionId> woken = ConcurrentHashMap.newKeySet();
+
+    // Owned by the loop.
+    private final FetchSendBufferLimiter.StreamLimit share;
+    private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
+
+    /** The partitions that may have data, in round-robin order. The others are skipped until they are woken. */
+    private final SequencedSet<PartitionId> readyPartitions = new LinkedHashSet<>();
+
+    private final List<FetchedPartition> unsent = new ArrayList<>();
+    private int unsentBytes;
+    private long creditBytes;
+    private int partitionBytesMax;
+    private boolean isClosed;
+
+    GrpcFetchSession(Environment environment, EventLoop loop, ServerCallStreamObserver<FetchResponse> observer) {
+        this.environment = environment;
+        this.loop = loop;
+        this.observer = observer;
+        this.share = environment.backlog().open();
+        observer.disableAutoRequest();
+        observer.setOnReadyThreshold(share.unsentBytesMax());
+        observer.setOnReadyHandler(this::wake);
+        observer.setOnCancelHandler(() -> loop.execute(this::close));
+        observer.request(1);
+    }
+
+    // ---- callbacks
+
+    @Override
+    public void onNext(FetchRequest request) {
+        loop.execute(() -> {
+            if (!isClosed) {
+                accept(request);
+                observer.request(1);
+            }
+        });
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        loop.execute(this::close);
+    }
+
+    @Override
+    public void onCompleted() {
+        loop.execute(() -> {
+            if (!isClosed) {
+                close();
+                observer.onCompleted();
+            }
+        });
+    }
+
+    /** Schedules a pump. May be called from any thread, and repeated calls are coalesced. */
+    private void wake() {
+        if (isPumpQueued.compareAndSet(false, true)) {
+            loop.execute(this::pump);
+        }
+    }
+
+    private void wake(PartitionId partition) {
+        woken.add(partition);
+        wake();
+    }
+
+    // ---- on the loop
+
+    private void accept(FetchRequest request) {
+        if (partitionBytesMax == 0) {
+            if (request.getCreditBytes() <= 0) {
+                abort("the first message must carry credit_bytes");
+                return;
+            }
+            int requested = request.getMaxPartitionBytes();
+            partitionBytesMax = requested <= 0 ? PARTITION_BYTES_DEFAULT : Math.min(requested, PARTITION_BYTES_MAX);
+        }
+        if (request.getCreditBytes() < 0) {
+            abort("credit_bytes is " + request.getCreditBytes() + ", must not be negative");
+            return;
+        }
+        creditBytes += request.getCreditBytes();
+        try {
+            for (FetchRemoval removal : request.getRemoveList()) {
+                remove(new PartitionId(WireBytes.topicId(removal.getTopicId()), removal.getPartition()));
+            }
+            for (FetchPosition position : request.getAssignList()) {
+                assign(position);
+            }
+        } catch (IllegalArgumentException malformed) {
+            abort(malformed.getMessage());
+            return;
+        }
+        if (positions.size() > POSITIONS_MAX) {
+            abort("more than " + POSITIONS_MAX + " partitions in one session");
+            return;
+        }
+        pump();
+    }
+
+    private void abort(String message) {
+        close();
+        observer.onError(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, message));
+    }
+
+    private void remove(PartitionId id) {
+        FetchPositionState old = positions.remove(id);
+        if (old != null) {
+            old.cursor().close();
+            readyPartitions.remove(id);
+        }
+    }
+
+    private void assign(FetchPosition request) {
+        PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
+        remove(id);
+        FetchStartPosition start = new FetchStartPosition(
+                request.getOffset(),
+                request.getCurrentLeaderEpoch(),
+                request.getLastReadEpoch(),
+                FetchStartPosition.Style.STREAM,
+                WireIsolation.of(request.getIsolation()),
+                request.getRack());
+        ReadCursor cursor = environment.reader().open(id, start, loop, () -> wake(id));
+        if (cursor.refusal().isPresent()) {
+            sendError(request, cursor.refusal().get());
+        } else if (request.getOffset() < 0) {
+            cursor.close();
+            String message = cursor.name() + ": offset " + request.getOffset() + " is negative";
+            send(failure(request, ErrorCode.INVALID_REQUEST, message).build());
+        } else {
+            FetchPositionState state = new FetchPositionState(id, request, cursor);
+            positions.put(id, state);
+            readyPartitions.add(id);
+            cursor.watch();
+        }
+    }
+
+    /**
+     * If the position has an error, stops serving it and returns true. The error is sent, or the position is retried
+     * later.
+     */
+    private boolean endIfRefused(FetchPositionState state) {
+        if (state.cursor().refusal().isEmpty()) {
+            return false;
+        }
+        FetchDecision.Refused refused = state.cursor().refusal().get();
+        readyPartitions.remove(state.id());
+        if (refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE || refused.code() == ErrorCode.UNKNOWN_LEADER_EPOCH) {
+            // A new leader does not know yet whether the offset may be read.
+            loop.schedule(RETRY_BACKOFF_MS, () -> retryAssign(state));
+        } else {
+            positions.remove(state.id());
+            sendError(state.request(), refused);
+        }
+        return true;
+    }
+
+    /**
+     * Assigns the position again and schedules a pump, because a follower accepts a position at once without waking the
+     * session.
+     */
+    private void retryAssign(FetchPositionState state) {
+        if (state.equals(positions.get(state.id()))) {
+            assign(state.request());
+            wake();
+        }
+    }
+
+    private void sendError(FetchPosition request, FetchDecision.Refused refused) {
+        FetchedPartition.Builder response = failure(request, refused.failure())
+                .setLogStartOffset(refused.logStartOffset())
+                .setHighWatermark(refused.logEndOffset())
+                .setLeaderEpoch(refused.leaderEpoch());
+        if (HINTED.contains(refused.code())) {
+            response.setLeaderHint(environment.cluster().hint(refused.leader(), refused.leaderEpoch()));
+        }
+        send(response.build());
+    }
+
+    private static FetchedPartition.Builder failure(FetchPosition request, ErrorCode code, String message) {
+        return failure(request, new Failure(code, String.valueOf(message)));
+    }
+
+    private static FetchedPartition.Builder failure(FetchPosition request, Failure failure) {
+        return FetchedPartition.newBuilder()
+                .setTopicId(request.getTopicId())
+                .setPartition(request.getPartition())
+                .setNumber(request.getNumber())
+                .setFailure(ProtoFailures.of(failure));
+    }
+
+    private void send(FetchedPartition partition) {
+        add(partition);
+        sendUnsent();
+    }
+
+    private void add(FetchedPartition partition) {
+        int sizeBytes = partition.getSerializedSize();
+        if (sizeBytes >= SHARED_BYTES_MAX) {
+            sendUnsent();
+        }
+        unsent.add(partition);
+        unsentBytes += sizeBytes;
+        if (unsentBytes >= SHARED_BYTES_MAX) {
+            sendUnsent();
+        }
+    }
+
+    private void sendUnsent() {
+        if (!isClosed && !unsent.isEmpty()) {
+            observer.onNext(FetchResponse.newBuilder().addAllPartitions(unsent).build());
+        }
+        unsent.clear();
+        unsentBytes = 0;
+    }
+
+    /** Pushes until credit, stream or data end. Each partition has its turn, so a busy one does not starve others. */
+    private void pump() {
+        isPumpQueued.set(false);
+        long startNs = System.nanoTime();
+        enqueueWoken();
+        int idle = 0;
+        while (!isClosed && creditBytes > 0 && idle < readyPartitions.size() && observer.isReady()) {
+            FetchPositionState state = positions.get(readyPartitions.removeFirst());
+            if (state.cursor().poll()) {
+                readyPartitions.add(state.id());
+                idle = push(state) || endIfRefused(state) ? 0 : idle + 1;
+            } else {
+                endIfRefused(state);
+            }
+        }
+        sendUnsent();
+        caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
+        share.backedUp(!isClosed && !observer.isReady());
+        if (isClosed || creditBytes > 0) {
+            return;
+        }
+        // Nothing is read without credit, but errors and lost leaderships must still be reported.
+        for (FetchPositionState state :
+                readyPartitions.stream().map(positions::get).toList()) {
+            state.cursor().poll();
+            endIfRefused(state);
+        }
+    }
+
+    private void enqueueWoken() {
+        for (Iterator<PartitionId> each = woken.iterator(); each.hasNext(); ) {
+            PartitionId id = each.next();
+            each.remove();
+            if (positions.containsKey(id)) {
+                readyPartitions.add(id);
+            }
+        }
+    }
+
+    /** Pushes one chunk of a partition whose cursor has records. Returns false if none can be read now. */
+    private boolean push(FetchPositionState state) {
+        ReadCursor cursor = state.cursor();
+        int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
+        ByteString records = read(cursor, bytesMax);
+        if (records.isEmpty()) {
+            return false;
+        }
+        // The client returns credit only for the bytes that it gets.
+        creditBytes -= records.size();
+        cursor.countSent(records.size());
+        environment.metrics().fetched(records.size());
+        add(FetchedPartition.newBuilder()
+                .setTopicId(state.request().getTopicId())
+                .setPartition(state.id().partition())
+                .setNumber(state.request().getNumber())
+                .setHighWatermark(cursor.limit())
+                .setLogStartOffset(cursor.logStartOffset())
+                .setLeaderEpoch(cursor.leaderEpoch())
+                .setRecords(records)
+                .build());
+        return true;
+    }
+
+    /**
+     * Reads one chunk. A large chunk may use a reused buffer, because gRPC copies it before this thread reads the next
+     * one.
+     */
+    private ByteString read(ReadCursor cursor, int bytesMax) {
+        try (ReadBuffers.Loan loan = environment.reader().buffers().loan()) {
+            ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+            List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
+            return BatchHeapCopier.of(slices, SHARED_BYTES_MAX);
+        }
+    }
+
+    private void close() {
+        if (!isClosed) {
+            share.close();
+        }
+        isClosed = true;
+        positions.values().forEach(state -> state.cursor().close());
+        positions.clear();
+        readyPartitions.clear();
+    }
+}

@@ -1,0 +1,157 @@
+package io.lograft.broker.api.operations;
+
+import io.lograft.broker.api.metadata.PartitionOffsetSource;
+import io.lograft.broker.monitoring.GroupLags;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.IsolationLevel;
+import io.lograft.proto.v1.ListOffsetsRequest;
+import io.lograft.proto.v1.ListOffsetsResponse;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.OffsetAnswer;
+import io.lograft.proto.v1.OffsetQuery;
+import io.lograft.wire.WireBytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches from partition leaders the offsets and record ages from which consumer lag is computed. Queries all leaders
+ * in parallel, each in chunks. Blocking and thread-safe.
+ */
+public record LagOffsetFetcher(ClusterState state, PartitionOffsetSource local, PeerCalls peers)
+        implements GroupLags.Leaders {
+    private static final Logger LOG = LoggerFactory.getLogger(LagOffsetFetcher.class);
+    /** Queries share the leader's loops with records, and must not fill their mailboxes. */
+    private static final int QUERIES_PER_REQUEST = 500;
+
+    @Override
+    public Map<PartitionId, GroupLags.Ends> ends(Set<PartitionId> partitions) {
+        return ends(
+                partitions,
+                end -> new GroupLags.Ends(end.getOffset(), end.getOffset() + end.getHeldCount()),
+                LagOffsetFetcher::query);
+    }
+
+    /**
+     * Returns the high watermarks, which include open transactions. The queries carry the leader epochs that this
+     * broker knows, so no result comes from a partition whose restore it has missed.
+     */
+    public Map<PartitionId, Long> highWatermarks(Set<PartitionId> partitions) {
+        ClusterImage image = state.image();
+        return ends(
+                partitions,
+                OffsetAnswer::getOffset,
+                partition -> query(partition)
+                        .setIsolation(IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED)
+                        .setCurrentLeaderEpoch(image.partition(partition)
+                                .map(PartitionImage::leaderEpoch)
+                                .orElse(0)));
+    }
+
+    private <T> Map<PartitionId, T> ends(
+            Set<PartitionId> partitions,
+            Function<OffsetAnswer, T> valueOf,
+            Function<PartitionId, OffsetQuery.Builder> queryOf) {
+        Map<PartitionId, T> ends = new HashMap<>();
+        queryLeaders(
+                        partitions,
+                        partition -> partition,
+                        partition -> queryOf.apply(partition).setLatest(true).build())
+                .forEach((partition, answer) -> ends.put(partition, valueOf.apply(answer)));
+        return ends;
+    }
+
+    @Override
+    public Map<GroupLags.OffsetInPartition, GroupLags.Unread> unread(Set<GroupLags.OffsetInPartition> positions) {
+        Map<GroupLags.OffsetInPartition, GroupLags.Unread> unread = new HashMap<>();
+        queryLeaders(
+                        positions,
+                        GroupLags.OffsetInPartition::partition,
+                        position -> query(position.partition())
+                                .setAgeOfOffset(position.offset())
+                                .build())
+                .forEach((position, answer) ->
+                        unread.put(position, new GroupLags.Unread(answer.getOffset(), answer.getAgeMs())));
+        return unread;
+    }
+
+    private static OffsetQuery.Builder query(PartitionId partition) {
+        return OffsetQuery.newBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition())
+                .setCurrentLeaderEpoch(-1);
+    }
+
+    private <K> Map<K, OffsetAnswer> queryLeaders(
+            Set<K> keys, Function<K, PartitionId> partitionOf, Function<K, OffsetQuery> queryOf) {
+        ClusterImage image = state.image();
+        Map<BrokerId, List<K>> byLeader = new HashMap<>();
+        keys.forEach(key -> image.partition(partitionOf.apply(key))
+                .filter(PartitionImage::hasLeader)
+                .ifPresent(partition -> byLeader.computeIfAbsent(
+                                new BrokerId(partition.leader()), first -> new ArrayList<>())
+                        .add(key)));
+        Map<K, OffsetAnswer> answers = new ConcurrentHashMap<>();
+        CompletableFuture<Void> over = new CompletableFuture<Void>()
+                .completeOnTimeout(null, PeerCalls.DEFAULT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        List<CompletableFuture<Void>> leaders = new ArrayList<>();
+        byLeader.forEach((leader, asked) -> {
+            CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+            for (List<K> chunk : asked.stream()
+                    .gather(Gatherers.windowFixed(QUERIES_PER_REQUEST))
+                    .toList()) {
+                done = done.thenCompose(before -> over.isDone()
+                        ? over
+                        : queryLeader(leader, chunk.stream().map(queryOf).toList())
+                                .thenAccept(found -> collect(chunk, found, answers)));
+            }
+            leaders.add(done);
+        });
+        CompletableFuture.allOf(leaders.toArray(CompletableFuture[]::new)).whenComplete((all, failure) -> {
+            if (failure != null) {
+                LOG.debug("the lag does not include the partitions of one leader: {}", failure.toString());
+            }
+            over.complete(null);
+        });
+        over.join();
+        return answers;
+    }
+
+    private CompletableFuture<List<OffsetAnswer>> queryLeader(BrokerId leader, List<OffsetQuery> queries) {
+        if (!leader.equals(state.self())) {
+            return peers.call(
+                            leader,
+                            MetadataServiceGrpc.getListOffsetsMethod(),
+                            ListOffsetsRequest.newBuilder()
+                                    .addAllQueries(queries)
+                                    .build())
+                    .thenApply(ListOffsetsResponse::getAnswersList);
+        }
+        List<CompletableFuture<OffsetAnswer>> found =
+                queries.stream().map(local::find).toList();
+        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
+                .thenApply(all -> found.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static <K> void collect(List<K> asked, List<OffsetAnswer> found, Map<K, OffsetAnswer> answers) {
+        for (int i = 0; i < asked.size(); i++) {
+            if (!found.get(i).hasFailure()) {
+                answers.put(asked.get(i), found.get(i));
+            }
+        }
+    }
+}

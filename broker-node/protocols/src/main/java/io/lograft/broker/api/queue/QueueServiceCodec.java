@@ -1,0 +1,204 @@
+package io.lograft.broker.api.queue;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.queue.BlockingQueueRecord;
+import io.lograft.broker.queue.QueueAcquireResult;
+import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueueSettleResult;
+import io.lograft.broker.queue.QueueSettlement;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.WorkerIsolation;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.CommandQueueRequest;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.proto.v1.LeasedRecords;
+import io.lograft.proto.v1.PartitionSettled;
+import io.lograft.proto.v1.PartitionSettlements;
+import io.lograft.proto.v1.QueueOffsets;
+import io.lograft.proto.v1.QueuePartitionId;
+import io.lograft.proto.v1.QueuePartitionReport;
+import io.lograft.proto.v1.WorkerCompany;
+import io.lograft.wire.WireBytes;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Converts between the broker's queue types and the gRPC messages of {@code QueueService}. Malformed messages cause
+ * IllegalArgumentException. Pure.
+ */
+final class QueueServiceCodec {
+    private static final int QUEUE_CHARS_MAX = 32_767;
+    private static final int MEMBER_CHARS_MAX = 64;
+
+    private QueueServiceCodec() {}
+
+    static String queue(String name) {
+        return checked("queue", name, QUEUE_CHARS_MAX);
+    }
+
+    static String member(String name) {
+        return checked("member", name, MEMBER_CHARS_MAX);
+    }
+
+    private static String checked(String field, String text, int charsMax) {
+        if (text.isEmpty() || text.length() > charsMax) {
+            throw new IllegalArgumentException(field + " has " + text.length() + " characters, not 1 to " + charsMax);
+        }
+        return text;
+    }
+
+    static void checkCount(String field, int count, int countMax) {
+        if (count > countMax) {
+            throw new IllegalArgumentException(field + " has " + count + " items, more than " + countMax);
+        }
+    }
+
+    static PartitionId partition(QueuePartitionId message) {
+        if (message.getPartition() < 0) {
+            throw new IllegalArgumentException("partition " + message.getPartition() + " is negative");
+        }
+        return new PartitionId(WireBytes.topicId(message.getTopicId()), message.getPartition());
+    }
+
+    static QueuePartitionId message(PartitionId partition) {
+        return QueuePartitionId.newBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition())
+                .build();
+    }
+
+    static List<QueueOffsets> messages(List<QueueOffsetRange> spans) {
+        return spans.stream()
+                .map(span -> QueueOffsets.newBuilder()
+                        .setFirst(span.first())
+                        .setLast(span.last())
+                        .build())
+                .toList();
+    }
+
+    static WorkerIsolation isolation(WorkerCompany company) {
+        return switch (company) {
+            case WORKER_COMPANY_UNSPECIFIED, UNRECOGNIZED -> WorkerIsolation.UNKNOWN;
+            case WORKER_COMPANY_SHARED -> WorkerIsolation.SHARED;
+            case WORKER_COMPANY_DRAINING -> WorkerIsolation.DRAINING;
+            case WORKER_COMPANY_ALONE -> WorkerIsolation.ALONE;
+        };
+    }
+
+    static QueueSettlement settlement(PartitionSettlements.Span span) {
+        QueueSettlement.Kind kind = switch (span.getAction()) {
+            case SETTLE_ACTION_ACK -> QueueSettlement.Kind.ACCEPT;
+            case SETTLE_ACTION_RETRY -> QueueSettlement.Kind.RETRY;
+            case SETTLE_ACTION_REJECT -> QueueSettlement.Kind.REJECT;
+            case SETTLE_ACTION_RENEW -> QueueSettlement.Kind.RENEW;
+            case SETTLE_ACTION_UNTRIED -> QueueSettlement.Kind.UNTRIED;
+            case SETTLE_ACTION_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalArgumentException("the settlement of offset " + span.getFirst() + " has no action");
+        };
+        if (span.getPauseMs() < 0) {
+            throw new IllegalArgumentException("pause_ms " + span.getPauseMs() + " is negative");
+        }
+        long pauseMs = span.hasPauseMs() ? span.getPauseMs() : QueueSettlement.BY_POLICY;
+        return new QueueSettlement(span.getFirst(), span.getLast(), kind, pauseMs, span.getReason());
+    }
+
+    static PartitionSettled settled(long number, QueueSettleResult reclaimed, QueueSettleResult settled) {
+        PartitionSettled.Builder message = PartitionSettled.newBuilder().setNumber(number);
+        QueueSettleResult failed = reclaimed.error() != ErrorCode.NONE ? reclaimed : settled;
+        if (failed.error() != ErrorCode.NONE) {
+            return message.setFailure(ProtoFailures.of(failed.error(), failed.message()))
+                    .build();
+        }
+        return message.addAllLost(messages(reclaimed.lost()))
+                .addAllLost(messages(settled.lost()))
+                .build();
+    }
+
+    static LeasedRecords.Builder leased(QueueAcquireResult acquired) {
+        LeasedRecords.Builder message = LeasedRecords.newBuilder().setPartition(message(acquired.partition()));
+        if (acquired.error() != ErrorCode.NONE) {
+            return message.setFailure(ProtoFailures.of(acquired.error(), acquired.message()));
+        }
+        acquired.batches().forEach(batch -> message.addBatches(WireBytes.give(batch.duplicate())));
+        for (QueueLeasedRange span : acquired.ranges()) {
+            message.addSpans(LeasedRecords.Span.newBuilder()
+                    .setFirst(span.first())
+                    .setLast(span.last())
+                    .setAttempt(span.attempt()));
+        }
+        return message.setLeaseMs(acquired.leaseMs());
+    }
+
+    static QueueAdminCommand command(CommandQueueRequest request) {
+        Optional<ByteBuffer> key =
+                request.hasKey() ? Optional.of(ByteBuffer.wrap(request.getKey().toByteArray())) : Optional.empty();
+        checkCount("offsets", request.getOffsetsCount(), QueueAdminCommand.Redrive.OFFSETS_MAX);
+        return switch (request.getKind()) {
+            case KIND_DESCRIBE -> new QueueAdminCommand.Describe();
+            case KIND_EXPLAIN -> new QueueAdminCommand.Explain(key);
+            case KIND_RETRY -> new QueueAdminCommand.Retry(key);
+            case KIND_REDRIVE -> new QueueAdminCommand.Redrive(List.copyOf(request.getOffsetsList()));
+            case KIND_START -> new QueueAdminCommand.Start();
+            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("the command has no kind");
+        };
+    }
+
+    static QueuePartitionReport report(QueueAdminResult report) {
+        if (report.error() != ErrorCode.NONE) {
+            return QueuePartitionReport.newBuilder()
+                    .setFailure(ProtoFailures.of(report.error(), report.message()))
+                    .build();
+        }
+        QueueStatus status = report.status();
+        return QueuePartitionReport.newBuilder()
+                .setStartOffset(status.startOffset())
+                .setEndOffset(status.endOffset())
+                .setReady(status.ready())
+                .setLeased(status.leased())
+                .setWaiting(status.waiting())
+                .setDelayed(status.delayed())
+                .setBehind(status.behind())
+                .setDying(status.dying())
+                .setDead(status.dead())
+                .setExpired(status.expired())
+                .setOldestAgeMs(status.oldestAgeMs())
+                .setObstacle(status.blockedReason())
+                .setUnreadableDelays(status.unreadableDelays())
+                .addAllHoldups(report.blockingRecords().stream()
+                        .map(QueueServiceCodec::unfinished)
+                        .toList())
+                .setChangedCount(report.changedCount())
+                .build();
+    }
+
+    private static QueuePartitionReport.Unfinished unfinished(BlockingQueueRecord holdup) {
+        QueuePartitionReport.Unfinished.Builder message = QueuePartitionReport.Unfinished.newBuilder()
+                .setOffset(holdup.offset())
+                .setCause(holdup.cause().name())
+                .setAttempts(holdup.attempts())
+                .setMember(holdup.member())
+                .setSinceMs(holdup.sinceMs())
+                .setUntilMs(holdup.untilMs())
+                .setBehind(holdup.behind())
+                .setReason(holdup.reason());
+        holdup.key().ifPresent(key -> message.setKey(ByteString.copyFrom(key.duplicate())));
+        return message.build();
+    }
+
+    static DescribeQueueResponse.Member member(GroupOverview.Member member) {
+        return DescribeQueueResponse.Member.newBuilder()
+                .setId(member.identity().memberId())
+                .setClientId(member.identity().clientId())
+                .setHost(member.identity().clientHost())
+                .addAllTopics(member.subscription().topics())
+                .setJoinedAtMs(member.joinedAtMs())
+                .build();
+    }
+}

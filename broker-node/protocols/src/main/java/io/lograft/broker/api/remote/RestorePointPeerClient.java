@@ -1,0 +1,107 @@
+package io.lograft.broker.api.remote;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
+import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
+import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
+import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.BackupServiceGrpc;
+import io.lograft.proto.v1.PointPart;
+import io.lograft.proto.v1.ReadPointPartsRequest;
+import io.lograft.proto.v1.ReadPointPartsResponse;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Queries partition leaders over gRPC for the offsets that make up a restore point. Also converts those messages for
+ * the serving side. Thread-safe.
+ */
+public record RestorePointPeerClient(PeerCalls peers) {
+    private static final long TIMEOUT_MS = 10_000;
+
+    public CompletableFuture<List<PartitionResponse>> query(BrokerId leader, List<PartitionQuery> questions) {
+        ReadPointPartsRequest.Builder request = ReadPointPartsRequest.newBuilder();
+        questions.forEach(query -> request.addQueriesBuilder()
+                .setTopicId(WireBytes.topicId(query.partition().topic()))
+                .setPartition(query.partition().partition())
+                .setLeaderEpoch(query.leaderEpoch())
+                .setUploadBelow(query.uploadBelow()));
+        return peers.callAsBroker(
+                        new LeaderLookupResult.Found(leader),
+                        BackupServiceGrpc.getReadPointPartsMethod(),
+                        request.build(),
+                        TIMEOUT_MS)
+                .thenApply(response -> response.getPartsList().stream()
+                        .map(RestorePointPeerClient::decodePart)
+                        .toList());
+    }
+
+    static List<PartitionQuery> decodeQueries(ReadPointPartsRequest request) {
+        return request.getQueriesList().stream()
+                .map(query -> new PartitionQuery(
+                        partition(query.getTopicId(), query.getPartition()),
+                        query.getLeaderEpoch(),
+                        query.getUploadBelow()))
+                .toList();
+    }
+
+    static ReadPointPartsResponse response(List<PartitionResponse> answers) {
+        ReadPointPartsResponse.Builder response = ReadPointPartsResponse.newBuilder();
+        for (PartitionResponse answer : answers) {
+            PointPart.Builder part = response.addPartsBuilder()
+                    .setTopicId(WireBytes.topicId(answer.partition().topic()))
+                    .setPartition(answer.partition().partition())
+                    .setStartOffset(answer.startOffset())
+                    .setStableOffset(answer.stableOffset())
+                    .setHighWatermark(answer.highWatermark());
+            answer.positions()
+                    .forEach(saved -> part.addPositionsBuilder()
+                            .setGroup(saved.group())
+                            .setTopicId(WireBytes.topicId(saved.partition().topic()))
+                            .setPartition(saved.partition().partition())
+                            .setOffset(saved.offset())
+                            .setMetadata(saved.metadata()));
+            answer.pending()
+                    .forEach(one -> part.addPendingTransactionsBuilder()
+                            .setProducerId(one.producerId())
+                            .setNumber(one.number()));
+        }
+        return response.build();
+    }
+
+    private static PartitionResponse decodePart(PointPart part) {
+        List<BackedUpGroupOffset> positions = part.getPositionsList().stream()
+                .map(one -> new BackedUpGroupOffset(
+                        one.getGroup(),
+                        partition(one.getTopicId(), one.getPartition()),
+                        one.getOffset(),
+                        one.getMetadata()))
+                .toList();
+        return new PartitionResponse(
+                partition(part.getTopicId(), part.getPartition()),
+                positions,
+                part.getPendingTransactionsList().stream()
+                        .map(one -> new PendingTransaction(one.getProducerId(), one.getNumber()))
+                        .collect(Collectors.toSet()),
+                part.getStartOffset(),
+                part.getStableOffset(),
+                part.getHighWatermark());
+    }
+
+    private static PartitionId partition(ByteString topicId, int partition) {
+        if (topicId.size() != TopicId.SIZE_BYTES || partition < 0) {
+            throw GrpcErrors.exception(
+                    ErrorCode.INVALID_REQUEST, "a partition has a topic id of 16 bytes, and a number from 0 on");
+        }
+        return new PartitionId(WireBytes.topicId(topicId), partition);
+    }
+}

@@ -1,0 +1,31 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.transport.GrpcCallerContext;
+import java.util.Optional;
+
+/**
+ * The identity and client id with which a simple API stream joins a group or a queue. The broker joins on the caller's
+ * behalf in every security mode, so that descriptions show the client's host and not the broker's.
+ *
+ * @param user empty if the service runs without the authentication interceptor
+ */
+record GroupMemberCaller(Optional<CallerIdentity> user, String clientId) {
+    private static final String UNNAMED = "simple-api";
+    /** Coordinators refuse longer ids, but the header has no limit. */
+    private static final int CLIENT_ID_CHARS_MAX = 249;
+
+    static final GroupMemberCaller UNKNOWN = new GroupMemberCaller(Optional.empty(), "");
+
+    GroupMemberCaller {
+        clientId =
+                clientId.isEmpty() ? UNNAMED : clientId.substring(0, Math.min(clientId.length(), CLIENT_ID_CHARS_MAX));
+    }
+
+    /** Returns the caller of the current gRPC call. Must run on the thread that receives the call's messages. */
+    static GroupMemberCaller ofThisCall() {
+        return GrpcCallerContext.current()
+                .map(caller -> new GroupMemberCaller(Optional.of(caller.identity()), caller.clientId()))
+                .orElse(UNKNOWN);
+    }
+}

@@ -1,0 +1,71 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.client.LograftException;
+import io.lograft.client.ReadMemory;
+import io.lograft.client.queue.Delivery;
+import io.lograft.client.queue.DeliveryOutcome;
+import io.lograft.client.queue.QueueConsumer;
+import io.lograft.client.queue.QueueOptions;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.SettleOneResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Receives and settles queue records for the simple API, through the SDK. It acts with the caller's permissions,
+ * because only a queue's coordinator knows which topics to authorize. All methods block. Thread-safe.
+ */
+record SimpleApiQueueClient(Function<Optional<CallerIdentity>, PerUserClientPool.Lease> clients) {
+    private static final int WAIT_MS_DEFAULT = 2_000;
+    private static final int WAIT_MS_MAX = 30_000;
+
+    /** Returns a client that acts for the user, or for the broker if there is no user. */
+    PerUserClientPool.Lease clientOf(Optional<CallerIdentity> user) {
+        return clients.apply(user);
+    }
+
+    ReceiveOneResponse receiveOne(
+            ReceiveOneRequest request, Optional<CallerIdentity> user, ReadMemory memory, BooleanSupplier isCancelled) {
+        QueueWorkRequestValidator.checkQueue(request.getQueue(), request.getTopicsList());
+        int waitMs = request.getMaxWaitMs() == 0 ? WAIT_MS_DEFAULT : request.getMaxWaitMs();
+        QueueWorkRequestValidator.check(
+                waitMs > 0 && waitMs <= WAIT_MS_MAX, "max_wait_ms " + waitMs + " is not in 0.." + WAIT_MS_MAX);
+        QueueOptions options =
+                QueueOptions.defaults().withReceipts().withRecordsMax(1).withMemory(memory);
+        try (PerUserClientPool.Lease client = clientOf(user);
+                QueueConsumer worker = client.cluster().queue(request.getQueue(), options)) {
+            ReceiveOneResponse.Builder response = ReceiveOneResponse.newBuilder();
+            for (Delivery delivery : worker.subscribe(request.getTopicsList()).receive(Duration.ofMillis(waitMs))) {
+                if (isCancelled.getAsBoolean()) {
+                    delivery.release();
+                } else {
+                    response.setRecord(SimpleApiRecordConverter.fromSdk(delivery.record()))
+                            .setAttempt(delivery.attempt())
+                            .setReceipt(delivery.receipt());
+                }
+            }
+            if (!response.hasRecord()) {
+                worker.currentWarnings().stream().findFirst().ifPresent(response::setWarning);
+            }
+            return response.build();
+        }
+    }
+
+    SettleOneResponse settleOne(SettleOneRequest request, Optional<CallerIdentity> user) {
+        QueueWorkRequestValidator.checkQueue(request.getQueue(), List.of());
+        DeliveryOutcome outcome = QueueWorkRequestValidator.outcome(request);
+        try (PerUserClientPool.Lease client = clientOf(user)) {
+            client.cluster().queues().settle(request.getQueue(), request.getReceipt(), outcome);
+            return SettleOneResponse.getDefaultInstance();
+        } catch (IllegalArgumentException beyondRetention) {
+            throw new LograftException(ErrorCode.INVALID_REQUEST, beyondRetention.getMessage(), beyondRetention);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.Lograft;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.ProducerOptions;
+import io.lograft.client.RecordMetadata;
+import io.lograft.client.TransactionalProducer;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs the simple API's Transact calls for one transactional id, with the SDK's transactional producer.
+ *
+ * <p>A retried call is a duplicate if the group has already committed its offsets. They are fetched after this producer
+ * has fenced all others with the same id. So an earlier attempt has either ended by then, or can no longer commit.
+ *
+ * <p>Not thread-safe.
+ */
+final class SimpleApiTransactionRunner implements AutoCloseable {
+    private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(30);
+    private static final int CACHED_OFFSETS_MAX = 10_000;
+    private static final ConsumerOptions NO_COMMITS =
+            ConsumerOptions.builder().autoCommit(Duration.ZERO).build();
+
+    private final Lograft cluster;
+    private final TransactionalProducer producer;
+    /** The highest offsets that this id can have committed. A commit beyond them is new, and needs no offset fetch. */
+    private final Map<TopicPartition, Long> reached = new HashMap<>();
+
+    private String group = "";
+
+    SimpleApiTransactionRunner(Lograft cluster, String transactionalId, ProducerOptions options) {
+        this.cluster = cluster;
+        this.producer = cluster.transactionalProducer(transactionalId, TRANSACTION_TIMEOUT, options);
+    }
+
+    /** Runs one transaction. After an exception this object must be closed, which aborts the transaction. */
+    TransactResponse transact(TransactRequest request) {
+        Map<TopicPartition, OffsetAndMetadata> commits = TransactRequestValidator.commits(request);
+        if (!commits.isEmpty() && isDuplicate(request.getGroup(), commits)) {
+            return TransactResponse.newBuilder().setDuplicate(true).build();
+        }
+        producer.begin();
+        List<CompletableFuture<RecordMetadata>> sent = request.getRecordsList().stream()
+                .map(record -> producer.send(SimpleApiRecordConverter.toSdk(record)))
+                .toList();
+        // The offsets are written while the records are in flight.
+        producer.sendOffsets(TransactRequestValidator.member(request), commits);
+        producer.commit();
+        commits.forEach((partition, commit) -> reached.put(partition, commit.offset()));
+        TransactResponse.Builder response = TransactResponse.newBuilder();
+        sent.stream()
+                .map(CompletableFuture::join)
+                .forEach(written -> response.addRecordsBuilder()
+                        .setPartition(written.partition())
+                        .setOffset(written.offset())
+                        .setTimestampMs(written.timestampMs()));
+        return response.build();
+    }
+
+    private boolean isDuplicate(String groupId, Map<TopicPartition, OffsetAndMetadata> commits) {
+        if (!groupId.equals(group) || reached.size() > CACHED_OFFSETS_MAX) {
+            group = groupId;
+            reached.clear();
+        }
+        if (isAnyBeyondReached(commits)) {
+            return false;
+        }
+        try (Consumer consumer = cluster.consumer(groupId, NO_COMMITS)) {
+            Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(commits.keySet());
+            commits.keySet()
+                    .forEach(partition -> reached.put(
+                            partition,
+                            committed.containsKey(partition)
+                                    ? committed.get(partition).offset()
+                                    : -1));
+        }
+        return !isAnyBeyondReached(commits);
+    }
+
+    private boolean isAnyBeyondReached(Map<TopicPartition, OffsetAndMetadata> commits) {
+        return commits.entrySet().stream()
+                .anyMatch(commit -> commit.getValue().offset() > reached.getOrDefault(commit.getKey(), Long.MAX_VALUE));
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+    }
+}

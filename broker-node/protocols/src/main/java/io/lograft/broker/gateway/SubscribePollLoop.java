@@ -1,0 +1,246 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.SubscribeResponse;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The poll loop of one Subscribe stream of the simple API. Sends records within the client's credit, notifies the
+ * client of rebalances, and applies its commits and releases. Holds at most the records of one poll, plus the reader's
+ * prefetch. Owned by: the stream's thread.
+ */
+final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListener {
+    // Below the 4 MiB that gRPC clients take in one message unless told otherwise.
+    private static final int MESSAGE_BYTES_MAX = 3 << 20;
+    private static final long POLL_MS = 1_000;
+    /** If the client takes nothing for this long the reader is paused, and only keeps up its group membership. */
+    private static final long STALL_MS = 200;
+    /** After this long without progress a stream gives its records back if another reader needs the memory. */
+    private static final long YIELD_NS = 1_000_000_000;
+
+    private final SubscribeSession session;
+    private final Function<SubscribeRequest.Start, SubscribeStreamReader> readers;
+    private final ArrayDeque<LogRecord> pending = new ArrayDeque<>();
+    private final Set<TopicPartition> assigned = new HashSet<>();
+    private final Set<TopicPartition> releasing = new HashSet<>();
+    private SubscribeOffsetCommitter commits;
+    private SubscribeStreamReader reader;
+    private boolean hasGroup;
+    private long releaseMs;
+    private long creditBytes;
+    private boolean isPaused;
+    private boolean isLeaving;
+    private long lastSentNs = System.nanoTime();
+
+    SubscribePollLoop(SubscribeSession session, Function<SubscribeRequest.Start, SubscribeStreamReader> readers) {
+        this.session = session;
+        this.readers = readers;
+    }
+
+    /** Serves the stream until it ends. */
+    void run() {
+        session.serve("Subscribe", () -> {
+            SubscribeRequest.Start start = session.awaitStart();
+            if (start != null) {
+                serve(start);
+            }
+            session.complete();
+        });
+    }
+
+    private void serve(SubscribeRequest.Start start) throws InterruptedException {
+        hasGroup = !start.getGroup().isEmpty();
+        releaseMs = start.getReleaseTimeoutMs() == 0
+                ? SubscribeRequestValidator.RELEASE_TIMEOUT_MS_DEFAULT
+                : start.getReleaseTimeoutMs();
+        creditBytes = start.getCreditBytes();
+        reader = readers.apply(start);
+        try {
+            commits = new SubscribeOffsetCommitter(session, reader);
+            session.setWaker(reader::wakeUp);
+            reader.begin(this);
+            while (!session.hasEnded()) {
+                session.drain(this::onRequest);
+                commits.sendDone();
+                sendRecords();
+                reader.reportCredit(creditBytes);
+                pollOrWait();
+            }
+            session.drain(this::onRequest);
+            if (!session.isClosed()) {
+                commits.awaitAll();
+            }
+        } finally {
+            isLeaving = true;
+            session.setWaker(null);
+            reader.close();
+        }
+    }
+
+    private void onRequest(SubscribeRequest request) {
+        switch (request.getMessageCase()) {
+            case CREDIT_BYTES -> addCredit(request.getCreditBytes());
+            case COMMIT -> commits.commit(request.getCommit(), p -> assigned.contains(p) || releasing.contains(p));
+            case RELEASE ->
+                request.getRelease()
+                        .getPartitionsList()
+                        .forEach(p -> releasing.remove(SimpleApiRecordConverter.partition(p)));
+            case START, MESSAGE_NOT_SET -> throw new IllegalStateException("was refused when it came: " + request);
+        }
+    }
+
+    private void addCredit(long bytes) {
+        creditBytes = bytes > Long.MAX_VALUE - Math.max(creditBytes, 0) ? Long.MAX_VALUE : creditBytes + bytes;
+    }
+
+    private boolean mayPoll() {
+        return pending.isEmpty() && creditBytes > 0 && session.isReady();
+    }
+
+    private void pollOrWait() throws InterruptedException {
+        if (mayPoll()) {
+            if (isPaused) {
+                isPaused = false;
+                reader.resume(assigned);
+            }
+            poll(POLL_MS);
+        } else if (System.nanoTime() - lastSentNs >= YIELD_NS && reader.isMemoryWanted()) {
+            reader.pauseAndRewind(pending);
+            pending.clear();
+            isPaused = true;
+            poll(POLL_MS);
+        } else if (isPaused) {
+            poll(POLL_MS);
+        } else if (hasGroup) {
+            session.await(STALL_MS);
+            if (!mayPoll()) {
+                isPaused = true;
+                reader.pause(assigned);
+            }
+        } else {
+            session.await(POLL_MS);
+        }
+    }
+
+    private void poll(long waitMs) {
+        try {
+            pending.addAll(reader.poll(waitMs));
+        } catch (LograftException e) {
+            // The reader retries transient failures, but without a group a deleted topic would stay assigned forever.
+            boolean isGone = e.code() == ErrorCode.UNKNOWN_TOPIC || e.code() == ErrorCode.UNKNOWN_PARTITION;
+            // A damaged batch stays where it is until the client skips it.
+            boolean isStuck = e.code() == ErrorCode.CORRUPT_BATCH;
+            if (!e.code().isRetriable() || isStuck || (isGone && !hasGroup)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Sends as many records as the client takes, several to a message. */
+    private void sendRecords() {
+        while (!pending.isEmpty() && creditBytes > 0 && session.isReady()) {
+            SubscribeResponse.Builder response = SubscribeResponse.newBuilder().setMembership(reader.membership());
+            long size = 0;
+            while (!pending.isEmpty() && creditBytes > 0) {
+                int next = pending.peek().getSerializedSize();
+                if (size > 0 && size + next > MESSAGE_BYTES_MAX) {
+                    break;
+                }
+                response.addRecords(pending.poll());
+                size += next;
+                creditBytes -= next;
+            }
+            session.send(response.setCreditUsed(size).build());
+            lastSentNs = System.nanoTime();
+        }
+    }
+
+    @Override
+    public void assigned(Map<TopicPartition, Long> offsets) {
+        assigned.addAll(offsets.keySet());
+        if (isPaused) {
+            reader.pause(offsets.keySet());
+        }
+        SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
+        offsets.forEach((partition, offset) -> response.addAssigned(SubscribeResponse.AssignedPartition.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .setOffset(offset)));
+        session.send(response.build());
+    }
+
+    /** Notifies the client, and waits until it has released the partitions or the release timeout has passed. */
+    @Override
+    public void revoked(Set<TopicPartition> partitions) {
+        drop(partitions);
+        if (isLeaving || session.isClosed()) {
+            return;
+        }
+        // A client that has ended its stream releases nothing, but may have sent commits before.
+        releasing.addAll(partitions);
+        SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
+        partitions.forEach(partition -> response.addRevoked(SimpleApiRecordConverter.partition(partition)));
+        session.send(response.build());
+        try {
+            awaitRelease();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+        commits.sendDone();
+        if (!releasing.isEmpty() && !session.hasEnded()) {
+            sendLost(releasing);
+        }
+        releasing.clear();
+    }
+
+    private void awaitRelease() throws InterruptedException {
+        long deadlineNs = System.nanoTime() + releaseMs * 1_000_000;
+        long leftMs = releaseMs;
+        while (!releasing.isEmpty() && leftMs > 0 && !session.hasEnded()) {
+            session.await(leftMs);
+            session.drain(this::onRequest);
+            commits.sendDone();
+            leftMs = (deadlineNs - System.nanoTime()) / 1_000_000;
+        }
+        // The next member begins where these commits say.
+        session.drain(this::onRequest);
+        if (!session.isClosed()) {
+            commits.awaitAll();
+        }
+    }
+
+    @Override
+    public void lost(Set<TopicPartition> partitions) {
+        drop(partitions);
+        if (!isLeaving) {
+            sendLost(partitions);
+        }
+    }
+
+    /** A warning is repeated while its cause lasts, so none is kept for a client that does not read. */
+    @Override
+    public void stalled(String warning) {
+        if (session.isReady()) {
+            session.send(SubscribeResponse.newBuilder().setWarning(warning).build());
+        }
+    }
+
+    private void sendLost(Set<TopicPartition> partitions) {
+        SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
+        partitions.forEach(partition -> response.addLost(SimpleApiRecordConverter.partition(partition)));
+        session.send(response.build());
+    }
+
+    private void drop(Set<TopicPartition> partitions) {
+        assigned.removeAll(partitions);
+        pending.removeIf(record -> partitions.contains(new TopicPartition(record.getTopic(), record.getPartition())));
+    }
+}

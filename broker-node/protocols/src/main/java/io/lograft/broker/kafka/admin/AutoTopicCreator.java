@@ -1,0 +1,107 @@
+package io.lograft.broker.kafka.admin;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.TopicCommandBatch;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates missing topics that Kafka clients request metadata for, if {@code auto.create.topics.enable} is set.
+ * Thread-safe.
+ */
+public final class AutoTopicCreator {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreator.class);
+    /** The most concurrent creations. Further topics are created when their clients retry. */
+    private static final int IN_FLIGHT_MAX = 1_000;
+
+    private static final int REPORTED_MAX = 1_000;
+
+    private final TopicAdminService changes;
+    private final MetadataCommandBatchFactory batches;
+    private final boolean isAutomatic;
+    private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+    /** {@code isAutomatic}: {@code auto.create.topics.enable}. */
+    public AutoTopicCreator(TopicAdminService changes, MetadataCommandBatchFactory batches, boolean isAutomatic) {
+        this.batches = batches;
+        this.changes = changes;
+        this.isAutomatic = isAutomatic;
+    }
+
+    /**
+     * Starts creating the topics, and returns the error for each name. A topic that is being created gets
+     * LEADER_NOT_AVAILABLE, so that the client retries.
+     */
+    public Map<String, Errors> autoCreate(Caller caller, List<String> names) {
+        TopicCommandBatch batch = batches.begin(0);
+        TopicAdminService together = changes.in(batch);
+        Map<String, Errors> errors = new HashMap<>();
+        names.forEach(name -> errors.put(name, autoCreate(caller, name, together)));
+        batch.sendUpToTheLimit();
+        return errors;
+    }
+
+    private Errors autoCreate(Caller caller, String name, TopicAdminService together) {
+        if (TopicNameAndConfigValidator.checkName(name).isPresent()) {
+            return Errors.INVALID_TOPIC_EXCEPTION;
+        }
+        if (!isAutomatic || InternalTopic.named(name).isPresent()) {
+            return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        }
+        if (caller.authorize(Operation.CREATE, Resource.topic(name)).isPresent()) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        if (inFlight.size() < IN_FLIGHT_MAX
+                && caller.delayMs(Quota.Kind.CONTROLLER_MUTATION_RATE) == 0
+                && inFlight.add(name)) {
+            caller.charge(Quota.Kind.CONTROLLER_MUTATION_RATE, 1);
+            CompletableFuture<MetadataCommandReply> created = together.create(name, 0, 0, Map.of(), false);
+            // A policy refuses before the batch is sent.
+            if (created.state() == Future.State.SUCCESS && created.resultNow().error() == ErrorCode.POLICY_VIOLATION) {
+                inFlight.remove(name);
+                return refusedByPolicy(name, created.resultNow());
+            }
+            created.whenComplete((reply, failure) -> {
+                inFlight.remove(name);
+                if (failure != null || (!reply.isOk() && reply.error() != ErrorCode.BUSY)) {
+                    LOG.warn(
+                            "topic {} was not created automatically: {}",
+                            name,
+                            failure == null ? reply.message() : failure.getMessage());
+                }
+            });
+        }
+        return Errors.LEADER_NOT_AVAILABLE;
+    }
+
+    /**
+     * Logs the violated rule, because Kafka's response has no message. Each topic is logged once, although its client
+     * keeps retrying.
+     */
+    private Errors refusedByPolicy(String name, MetadataCommandReply refusal) {
+        if (reported.size() >= REPORTED_MAX) {
+            reported.clear();
+        }
+        if (reported.add(name)) {
+            LOG.warn("a topic was not created automatically: {}", refusal.message());
+        }
+        return Errors.POLICY_VIOLATION;
+    }
+}

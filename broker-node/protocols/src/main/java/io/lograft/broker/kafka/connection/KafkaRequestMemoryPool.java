@@ -1,0 +1,73 @@
+package io.lograft.broker.kafka.connection;
+
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantByteBudget;
+import java.util.function.Supplier;
+
+/**
+ * Limits the memory of the in-flight requests of all Kafka connections.
+ *
+ * <p>A connection reserves a request's size before reading it, and queues while its user has no share left. So a
+ * request that has begun can always be read completely. Small, ordinary and large requests have separate budgets, so
+ * that records waiting for a slow disk do not block heartbeats. Thread-safe.
+ */
+final class KafkaRequestMemoryPool {
+    /** Twice what clients send at most by default. */
+    static final int ORDINARY_BYTES_MAX = 2 << 20;
+
+    static final int SMALL_BYTES_MAX = 4 << 10;
+
+    private final TenantByteBudget small;
+    private final TenantByteBudget ordinary;
+    private final TenantByteBudget large;
+
+    KafkaRequestMemoryPool(long bytesMax) {
+        small = new TenantByteBudget(bytesMax / 8);
+        ordinary = new TenantByteBudget(bytesMax / 8 * 3);
+        large = new TenantByteBudget(bytesMax / 2);
+    }
+
+    /** Opens the account of a new connection, whose user changes when it authenticates. The caller closes it. */
+    Frames open(Supplier<Tenant> user) {
+        return new Frames(user);
+    }
+
+    /** The memory of one connection's frames. Owned by: its network loop. */
+    final class Frames implements AutoCloseable {
+        private final TenantByteBudget.Claim ofSmall = small.claim();
+        private final TenantByteBudget.Claim ofOrdinary = ordinary.claim();
+        private final TenantByteBudget.Claim ofLarge = large.claim();
+        private final Supplier<Tenant> user;
+
+        private Frames(Supplier<Tenant> user) {
+            this.user = user;
+        }
+
+        /**
+         * Reserves the bytes and returns true, or returns false and runs {@code granted} on any thread once they are
+         * reserved.
+         */
+        boolean take(int frameBytes, Runnable granted) {
+            return claimFor(frameBytes).take(user.get(), frameBytes, granted);
+        }
+
+        /** Gives back what one frame took, also after {@link #close}. */
+        void release(int frameBytes) {
+            claimFor(frameBytes).release(frameBytes);
+        }
+
+        private TenantByteBudget.Claim claimFor(int frameBytes) {
+            if (frameBytes <= SMALL_BYTES_MAX) {
+                return ofSmall;
+            }
+            return frameBytes <= ORDINARY_BYTES_MAX ? ofOrdinary : ofLarge;
+        }
+
+        @Override
+        public void close() {
+            ofSmall.close();
+            ofOrdinary.close();
+            ofLarge.close();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.lograft.broker.kafka.connection;
+
+import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.broker.usage.RequestMeters;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Records the request metrics of one Kafka connection, by API and by client. Owned by: the connection's network loop.
+ */
+final class KafkaRequestMetrics {
+    private final KafkaAuthenticator authenticator;
+
+    KafkaRequestMetrics(KafkaAuthenticator authenticator) {
+        this.authenticator = authenticator;
+    }
+
+    void arrived(KafkaRequestContext call) {
+        if (call.<ApiMessage>request() instanceof ApiVersionsRequestData hello
+                && !authenticator.meters().knowsSoftware()) {
+            authenticator
+                    .meters()
+                    .setSoftware(ClientSoftware.of(hello.clientSoftwareName(), hello.clientSoftwareVersion()));
+        }
+        kind(call).arrived();
+        // A version of ApiVersions that is too new has no readable client id. The client repeats the request.
+        if (call.isParsed()) {
+            authenticator.meter(call.clientId()).received(Integer.BYTES + call.frameBytes());
+        }
+    }
+
+    /** Counts the bytes of a response. Call before the buffers are written, which drains them. */
+    void sent(KafkaRequestContext call, List<ByteBuf> response) {
+        if (call.isParsed()) {
+            int bytes = 0;
+            for (int i = 0; i < response.size(); i++) {
+                bytes += response.get(i).readableBytes();
+            }
+            authenticator.meter(call.clientId()).sent(bytes);
+        }
+    }
+
+    void ended(KafkaRequestContext call) {
+        RequestMeters.Kind kind = kind(call);
+        kind.took(System.nanoTime() - call.arrivedNs());
+        short error = call.answer() == null ? 0 : ResponseErrorCodeFinder.first(call.answer());
+        if (error != 0) {
+            kind.failed(Errors.forCode(error).name());
+        }
+    }
+
+    private RequestMeters.Kind kind(KafkaRequestContext call) {
+        return authenticator.requests().ofKafka(call.api().id, call.api().name);
+    }
+}

@@ -1,0 +1,377 @@
+package io.lograft.broker.kafka.fetch;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantFairSharePool;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.kafka.connection.FetchResponseRecords;
+import io.lograft.broker.kafka.connection.IncrementalFetchSession;
+import io.lograft.broker.kafka.connection.IncrementalFetchSession.Naming;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
+import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
+import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.AbortedBatches;
+import io.lograft.broker.service.read.FetchStartPosition;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Serves one Kafka fetch request. Responds once the client's minimum bytes are available, an error occurs, the maximum
+ * wait has passed, or a request of another type is waiting behind it. Owned by: the loop passed to the constructor.
+ */
+final class DelayedFetch {
+    /**
+     * From this version on, clients tolerate empty batches at the end of a log. The Java client needs them to reach the
+     * end.
+     */
+    private static final int FIRST_VERSION_WITH_EMPTY_BATCHES = 5;
+
+    private static final int FIRST_VERSION_WITH_LEADER_HINT = 12;
+    private static final int FIRST_VERSION_WITH_TOPIC_IDS = 13;
+    private static final int FIRST_VERSION_WITH_ENDPOINTS = 16;
+
+    private final FetchHandler.Environment environment;
+    private final KafkaRequestContext call;
+    private final EventLoop loop;
+    private final FetchRequestData request;
+    private final IncrementalFetchSession session;
+    private final FetchStartPosition.Style style;
+    private final ReadBuffers.Loan loan;
+    private final TenantFairSharePool.Lease lease;
+    private final FetchResponseData response = new FetchResponseData();
+    private final List<Position> positions = new ArrayList<>();
+    private final AtomicBoolean isCheckQueued = new AtomicBoolean();
+    private final Runnable watcher = this::wake;
+    private int bytesRead;
+    /** Whether a partition has more records than fit in this response, so that waiting would only slow the consumer. */
+    private boolean isFull;
+
+    private boolean hasFailure;
+    private boolean isWaitOver;
+    /** Null until the fetch waits. */
+    private EventLoop.Timer timer;
+
+    private boolean isEnded;
+
+    /** Where a partition is read. */
+    private static final class Position {
+        final PartitionId id;
+        final ReadCursor cursor;
+        final PartitionData result;
+        final List<ByteBuffer> slices = new ArrayList<>();
+        AbortedBatches aborted = AbortedBatches.NONE;
+        int bytes;
+        int bytesLeft;
+
+        Position(PartitionId id, ReadCursor cursor, PartitionData result, FetchPartition requested) {
+            this.id = id;
+            this.cursor = cursor;
+            this.result = result;
+            this.bytesLeft = requested.partitionMaxBytes();
+        }
+    }
+
+    DelayedFetch(FetchHandler.Environment environment, KafkaRequestContext call, EventLoop loop) {
+        this.environment = environment;
+        this.call = call;
+        this.loop = loop;
+        this.request = call.request();
+        this.style = call.version() >= FIRST_VERSION_WITH_EMPTY_BATCHES
+                ? FetchStartPosition.Style.REQUEST
+                : FetchStartPosition.Style.REQUEST_WITHOUT_EMPTY_END;
+        this.loan = environment.reader().buffers().loan();
+        this.lease = environment.memory().lease(Tenant.of(call.caller().identity()));
+        this.session = call.connection().fetchSession();
+    }
+
+    void begin() {
+        call.finished().thenRun(() -> loop.execute(this::release));
+        Errors refusal =
+                session.begin(request, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS ? Naming.IDS : Naming.NAMES);
+        if (refusal != Errors.NONE) {
+            call.answer(response.setErrorCode(refusal.code()));
+            return;
+        }
+        for (FetchTopic topic : session.topics(request)) {
+            FetchableTopicResponse result =
+                    new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
+            response.responses().add(result);
+            Optional<Failure> denial = KafkaRequestAuthorizer.authorizeTopic(
+                    call.caller(), Operation.READ, topic.topic(), topic.topicId());
+            for (FetchPartition requested : topic.partitions()) {
+                PartitionData partition = new PartitionData()
+                        .setPartitionIndex(requested.partition())
+                        .setHighWatermark(-1)
+                        .setRecords(FetchResponseRecords.NONE);
+                result.partitions().add(partition);
+                if (denial.isPresent()) {
+                    fail(partition, denial.get().code(), Optional.empty(), -1);
+                    continue;
+                }
+                begin(
+                        environment.cluster().partition(topic.topic(), topic.topicId(), requested.partition()),
+                        requested,
+                        partition);
+            }
+        }
+        isWaitOver = request.maxWaitMs() <= 0 || response.responses().isEmpty();
+        tryComplete();
+    }
+
+    private void begin(PartitionId id, FetchPartition requested, PartitionData result) {
+        FetchStartPosition start = new FetchStartPosition(
+                requested.fetchOffset(),
+                requested.currentLeaderEpoch(),
+                requested.lastFetchedEpoch(),
+                style,
+                KafkaProtocolConstants.isolation(request.isolationLevel()),
+                request.rackId());
+        if (!start.rack().isEmpty()) {
+            // A client that knows no address of the follower would ask the leader again, and never get a record.
+            environment
+                    .reader()
+                    .followerFor(id, start)
+                    .filter(follower -> environment
+                            .cluster()
+                            .address(follower, call.connection().listener())
+                            .isPresent())
+                    .ifPresent(follower -> result.setPreferredReadReplica(follower.value()));
+        }
+        positions.add(new Position(id, environment.reader().open(id, start, loop, watcher), result, requested));
+    }
+
+    private void fail(PartitionData result, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
+        hasFailure = true;
+        result.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, code, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS))
+                .setRecords(FetchResponseRecords.NONE);
+        boolean isHinted = code == ErrorCode.NOT_LEADER || code == ErrorCode.FENCED_LEADER_EPOCH;
+        if (!isHinted || leader.isEmpty() || call.version() < FIRST_VERSION_WITH_LEADER_HINT) {
+            return;
+        }
+        result.setCurrentLeader(
+                new LeaderIdAndEpoch().setLeaderId(leader.get().value()).setLeaderEpoch(leaderEpoch));
+        // The rack must be that of Metadata. Java's consumer otherwise sees two brokers, whose fetches void each other.
+        if (call.version() >= FIRST_VERSION_WITH_ENDPOINTS
+                && response.nodeEndpoints().find(leader.get().value()) == null) {
+            environment
+                    .cluster()
+                    .address(leader.get(), call.connection().listener())
+                    .ifPresent(address -> response.nodeEndpoints()
+                            .add(new NodeEndpoint()
+                                    .setNodeId(leader.get().value())
+                                    .setHost(address.host())
+                                    .setPort(address.port())
+                                    .setRack(environment.cluster().rack(leader.get()))));
+        }
+    }
+
+    /**
+     * Schedules {@link #tryComplete} after a partition has changed. May be called from any thread, and repeated calls
+     * are coalesced.
+     */
+    private void wake() {
+        if (isCheckQueued.compareAndSet(false, true)) {
+            loop.execute(this::tryComplete);
+        }
+    }
+
+    private void tryComplete() {
+        isCheckQueued.set(false);
+        if (isEnded || !areAllValidated()) {
+            return;
+        }
+        long startNs = System.nanoTime();
+        for (Position position : positions) {
+            read(position);
+        }
+        call.caller().chargeTime(System.nanoTime() - startNs);
+        if (bytesRead >= request.minBytes() || isFull || hasFailure || isWaitOver) {
+            respond();
+        } else if (timer == null) {
+            positions.forEach(position -> position.cursor.watch());
+            timer = loop.schedule(request.maxWaitMs(), this::endWait);
+            call.blockingOthers().thenRun(() -> loop.execute(this::endWait));
+            // Records that were committed before the watch began have not woken this fetch.
+            wake();
+        }
+    }
+
+    private void endWait() {
+        isWaitOver = true;
+        tryComplete();
+    }
+
+    /**
+     * Returns whether every partition has its offsets or its error. The response waits for those even beyond the
+     * client's maximum wait.
+     */
+    private boolean areAllValidated() {
+        for (Position position : positions) {
+            if (!position.cursor.isValidated()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void read(Position position) {
+        ReadCursor cursor = position.cursor;
+        boolean hasRecords = cursor.poll();
+        if (position.result.preferredReadReplica() >= 0) {
+            // The client gets only the bounds, and at once, so that it can go to the follower.
+            isWaitOver = true;
+        } else if (hasRecords) {
+            take(position);
+            isFull |= bytesRead > 0 && cursor.isBehind();
+        }
+        position.result
+                .setHighWatermark(cursor.highWatermark())
+                .setLastStableOffset(cursor.lastStableOffset())
+                .setLogStartOffset(cursor.logStartOffset());
+        if (cursor.isAtLostObject() && position.bytes == 0) {
+            // Kafka answers the same. The fetch still waits, because clients repeat it without a pause.
+            position.result.setErrorCode(KafkaErrors.code(
+                    ApiKeys.FETCH, ErrorCode.INTERNAL, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS));
+        } else if (cursor.refusal().isPresent()) {
+            FetchDecision.Refused refused = cursor.refusal().get();
+            position.result.setLogStartOffset(Math.max(refused.logStartOffset(), cursor.logStartOffset()));
+            refuse(position.result, refused);
+        } else if (cursor.divergence().isPresent()) {
+            OffsetLookupResult.Found end = cursor.divergence().get();
+            hasFailure = true;
+            position.result.setDivergingEpoch(new FetchResponseData.EpochEndOffset()
+                    .setEpoch(end.offsetEpoch())
+                    .setEndOffset(end.offset()));
+        }
+    }
+
+    /**
+     * Reports a partition's error. After any partition error, KafkaJS drops the whole response and rejoins its group.
+     * So an error that may persist is sent without a code if the client behaves correctly without one.
+     */
+    private void refuse(PartitionData result, FetchDecision.Refused refused) {
+        if (refused.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE) {
+            // The fetch waits as if there were no records, and the next one tries the store again.
+            return;
+        }
+        Optional<BrokerId> redirect = redirectToLeader(refused);
+        result.setPreferredReadReplica(redirect.map(BrokerId::value).orElse(-1));
+        if (redirect.isPresent() && call.version() < FIRST_VERSION_WITH_LEADER_HINT) {
+            isWaitOver = true;
+        } else {
+            fail(result, refused.code(), refused.leader(), refused.leaderEpoch());
+        }
+    }
+
+    /**
+     * Returns the leader as the preferred read replica, for a client that may have been redirected to this broker.
+     * KafkaJS, and versions of librdkafka such as 2.0, stay at a preferred replica for five minutes unless it names
+     * another. That replica may be a former leader in any rack.
+     */
+    private Optional<BrokerId> redirectToLeader(FetchDecision.Refused refused) {
+        BrokerId self = environment.cluster().self();
+        boolean mayHaveBeenSent = !request.rackId().isEmpty()
+                && (call.version() < FIRST_VERSION_WITH_LEADER_HINT
+                        || request.rackId().equals(environment.cluster().rack(self)));
+        return refused.leader()
+                .filter(leader -> mayHaveBeenSent && refused.code() == ErrorCode.NOT_LEADER && !leader.equals(self));
+    }
+
+    /**
+     * Reads a partition's batches. Only the first batch of a response may exceed the client's limits (KIP-74), or a
+     * large batch would block its consumer forever. That batch waits only while the user's other responses leave no
+     * memory for it.
+     */
+    private void take(Position position) {
+        int allowed = environment.memory().responseBytesMax(lease);
+        int room = Math.min(position.bytesLeft, Math.clamp(request.maxBytes(), 0, allowed) - bytesRead);
+        if (allowed == 0 || (room <= 0 && bytesRead > 0)) {
+            return;
+        }
+        int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
+        ReadCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
+        position.slices.addAll(batches.slices());
+        position.aborted = position.aborted.and(batches.aborted());
+        position.bytes += batches.sizeBytes();
+        position.bytesLeft -= batches.sizeBytes();
+        bytesRead += batches.sizeBytes();
+        lease.take(batches.sizeBytes());
+    }
+
+    private void respond() {
+        end();
+        int bytes = 0;
+        for (Position position : positions) {
+            if (position.bytes > 0 && timer != null) {
+                // The permission may have been revoked while the fetch waited.
+                call.caller()
+                        .authorize(Operation.READ, position.id.topic())
+                        .ifPresent(why -> fail(position.result, why.code(), Optional.empty(), -1));
+            }
+            if (position.bytes > 0 && position.result.errorCode() == 0) {
+                position.result.setRecords(new FetchResponseRecords(position.slices, position.bytes));
+                if (!position.aborted.isEmpty()) {
+                    position.result.setAbortedTransactions(abortedIn(position));
+                }
+                bytes += position.bytes;
+                position.cursor.countSent(position.bytes);
+            }
+        }
+        environment.metrics().fetched(bytes);
+        call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);
+        session.end(response);
+        call.answer(response);
+    }
+
+    /**
+     * Each entry names the first batch of its transaction in this answer, and the entries are in that order. Kafka sends
+     * the offsets at which the transactions began, in the order of their markers. KafkaJS then delivers aborted records,
+     * because it takes at most one entry off the front of the list for each record. Other clients read both lists alike.
+     */
+    private static List<FetchResponseData.AbortedTransaction> abortedIn(Position position) {
+        return position.aborted.firstAmong(position.slices).stream()
+                .map(batch -> new FetchResponseData.AbortedTransaction()
+                        .setProducerId(batch.producerId())
+                        .setFirstOffset(batch.baseOffset()))
+                .toList();
+    }
+
+    private void end() {
+        if (!isEnded) {
+            isEnded = true;
+            if (timer != null) {
+                timer.cancel();
+            }
+            positions.forEach(position -> position.cursor.close());
+        }
+    }
+
+    private void release() {
+        end();
+        loan.close();
+        lease.close();
+    }
+}

@@ -1,0 +1,94 @@
+package io.lograft.broker.kafka.transaction;
+
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupRequest.MemberRef;
+import io.lograft.broker.group.GroupRequest.OffsetCommit;
+import io.lograft.broker.kafka.connection.KafkaRequestContext;
+import io.lograft.broker.kafka.connection.KafkaRequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.transaction.service.TransactionCoordinatorService;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Handles Kafka's TxnOffsetCommit request, which commits the offsets of a locally coordinated group as part of a
+ * transaction.
+ */
+public final class TxnOffsetCommitHandler implements KafkaRequestHandler {
+    private final KafkaMetadataView cluster;
+    private final TransactionCoordinatorService transactions;
+
+    public TxnOffsetCommitHandler(KafkaMetadataView cluster, TransactionCoordinatorService transactions) {
+        this.cluster = cluster;
+        this.transactions = transactions;
+    }
+
+    @Override
+    public void handle(KafkaRequestContext call) {
+        TxnOffsetCommitRequestData request = call.request();
+        TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
+        List<OffsetCommit> offsets = new ArrayList<>();
+        List<TxnOffsetCommitResponsePartition> partitionResults = new ArrayList<>();
+        for (TxnOffsetCommitRequestTopic topic : request.topics()) {
+            TxnOffsetCommitResponseTopic result = new TxnOffsetCommitResponseTopic().setName(topic.name());
+            response.topics().add(result);
+            Optional<TopicImage> known = cluster.image().topic(topic.name());
+            for (TxnOffsetCommitRequestPartition requested : topic.partitions()) {
+                TxnOffsetCommitResponsePartition partition =
+                        new TxnOffsetCommitResponsePartition().setPartitionIndex(requested.partitionIndex());
+                result.partitions().add(partition);
+                if (known.isEmpty() || requested.partitionIndex() < 0) {
+                    partition.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+                    continue;
+                }
+                partitionResults.add(partition);
+                offsets.add(new OffsetCommit(
+                        new PartitionId(known.get().id(), requested.partitionIndex()),
+                        requested.committedOffset(),
+                        requested.committedLeaderEpoch(),
+                        KafkaProtocolConstants.orEmpty(requested.committedMetadata())));
+            }
+        }
+        if (offsets.isEmpty()) {
+            call.answer(response);
+            return;
+        }
+        call.answerWith(commit(call, offsets).thenApply(reply -> {
+            for (int i = 0; i < partitionResults.size(); i++) {
+                partitionResults
+                        .get(i)
+                        .setErrorCode(KafkaErrors.inVersion(
+                                call.api(), call.version(), KafkaErrors.ofCommit(call.api(), reply, i)));
+            }
+            return response;
+        }));
+    }
+
+    /** Versions before 3 name no member, and so commit from outside the group. */
+    private CompletableFuture<GroupReply> commit(KafkaRequestContext call, List<OffsetCommit> offsets) {
+        TxnOffsetCommitRequestData request = call.request();
+        MemberRef member = new MemberRef(
+                request.memberId(), KafkaProtocolConstants.orEmpty(request.groupInstanceId()), request.generationId());
+        return transactions.commitOffsets(
+                request.transactionalId(),
+                new ProducerEpoch(request.producerId(), request.producerEpoch()),
+                KafkaProtocolConstants.flow(call.api(), call.version()),
+                new GroupRequest.CommitOffsets(
+                        request.groupId(), member, offsets, GroupRequest.CommitRules.ofKafka(0)));
+    }
+}

@@ -1,0 +1,41 @@
+package io.lograft.broker.monitoring;
+
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import java.util.List;
+
+/**
+ * Finds the leaders that Kafka clients cannot reach, in a cluster that serves Kafka's protocol. A broker needs a Kafka
+ * address of its own: clients that are given one address for two brokers reach only one of them. Pure.
+ */
+public final class UnreachableLeaderFinder {
+    private UnreachableLeaderFinder() {}
+
+    /** The brokers that lead partitions and have no Kafka address of their own, ascending. */
+    public static List<BrokerId> of(ClusterImage image) {
+        List<BrokerImage> live =
+                image.brokers().values().stream().filter(BrokerImage::isLive).toList();
+        if (live.stream().allMatch(broker -> broker.kafkaAddresses().isEmpty())) {
+            return List.of();
+        }
+        return live.stream()
+                .filter(broker -> !hasOwnAddress(broker, live))
+                .map(BrokerImage::id)
+                .filter(id -> isLeader(id, image))
+                .toList();
+    }
+
+    private static boolean hasOwnAddress(BrokerImage broker, List<BrokerImage> live) {
+        return broker.kafkaAddresses().stream()
+                .anyMatch(address -> live.stream()
+                        .filter(other -> !other.id().equals(broker.id()))
+                        .noneMatch(other -> other.kafkaAddresses().contains(address)));
+    }
+
+    private static boolean isLeader(BrokerId broker, ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> partition.isLedBy(broker));
+    }
+}

@@ -1,0 +1,152 @@
+package io.lograft.broker.rest;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.proto.v1.Header;
+import io.lograft.proto.v1.NewRecord;
+import io.lograft.proto.v1.PublishOneRequest;
+import java.io.IOException;
+import java.util.Base64;
+
+/**
+ * Reads <code>{"records": […]}</code>, the body of version 2 of Confluent's proxy, with headers and times as an
+ * addition. Mistakes are thrown as {@link RequestFailedException}. Pure.
+ */
+final class RestBatchBodyParser {
+    private final ByteString body;
+    private final RestEmbeddedFormat format;
+    private final JsonParser json;
+
+    private RestBatchBodyParser(ByteString body, RestEmbeddedFormat format, JsonParser json) {
+        this.body = body;
+        this.format = format;
+        this.json = json;
+    }
+
+    static void read(ByteString posted, RestEmbeddedFormat format, RestProduceRecords records) {
+        ByteString body = JsonBodies.withoutByteOrderMark(posted);
+        JsonBodies.readObject(body, json -> new RestBatchBodyParser(body, format, json).readAll(records));
+    }
+
+    private void readAll(RestProduceRecords records) throws IOException {
+        for (String field = nextField(); field != null; field = nextField()) {
+            if (!field.equals("records")) {
+                throw unknown("records");
+            }
+            expect(JsonToken.START_ARRAY, "an array");
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                records.add(record());
+            }
+        }
+    }
+
+    /** Moves to the next value of an object. Null counts as absent, as clients send it for the schemas that they lack. */
+    private String nextField() throws IOException {
+        String field = json.nextFieldName();
+        while (field != null && json.nextToken() == JsonToken.VALUE_NULL) {
+            field = json.nextFieldName();
+        }
+        return field;
+    }
+
+    private PublishOneRequest.Builder record() throws IOException {
+        expect(JsonToken.START_OBJECT, "an object");
+        PublishOneRequest.Builder request = PublishOneRequest.newBuilder();
+        NewRecord.Builder record = request.getRecordBuilder();
+        for (String field = nextField(); field != null; field = nextField()) {
+            switch (field) {
+                case "key" -> record.setKey(payload());
+                case "value" -> record.setValue(payload());
+                case "partition" -> request.setPartition((int) number(Integer.MAX_VALUE));
+                case "timestamp" -> record.setTimestampMs(number(Long.MAX_VALUE));
+                case "deliver_at" -> record.setDeliverAtMs(number(Long.MAX_VALUE));
+                case "headers" -> readHeaders(record);
+                default -> throw unknown("key, value, partition, headers, timestamp and deliver_at");
+            }
+        }
+        return request;
+    }
+
+    private void readHeaders(NewRecord.Builder record) throws IOException {
+        expect(JsonToken.START_ARRAY, "an array");
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (record.getHeadersCount() == RestProduceRecords.HEADERS_MAX) {
+                throw invalid("is beyond the " + RestProduceRecords.HEADERS_MAX + " headers that a record may have");
+            }
+            record.addHeaders(header());
+        }
+    }
+
+    private Header.Builder header() throws IOException {
+        expect(JsonToken.START_OBJECT, "an object");
+        Header.Builder header = Header.newBuilder();
+        for (String field = nextField(); field != null; field = nextField()) {
+            switch (field) {
+                case "key" -> header.setKey(text());
+                case "value" ->
+                    header.setValue(format == RestEmbeddedFormat.JSON ? ByteString.copyFromUtf8(text()) : base64());
+                default -> throw unknown("key and value");
+            }
+        }
+        if (header.getKey().isEmpty()) {
+            throw invalid("has no key");
+        }
+        return header;
+    }
+
+    /** JSON is stored byte for byte, so no number loses a digit. */
+    private ByteString payload() throws IOException {
+        if (format == RestEmbeddedFormat.BINARY) {
+            return base64();
+        }
+        int start = (int) json.currentTokenLocation().getByteOffset();
+        json.skipChildren().finishToken();
+        return body.substring(start, (int) json.currentLocation().getByteOffset());
+    }
+
+    private ByteString base64() throws IOException {
+        try {
+            // The program base64 breaks its lines.
+            return UnsafeByteOperations.unsafeWrap(
+                    Base64.getDecoder().decode(text().replace("\n", "").replace("\r", "")));
+        } catch (IllegalArgumentException malformed) {
+            throw invalid("is not Base64");
+        }
+    }
+
+    private String text() throws IOException {
+        expect(JsonToken.VALUE_STRING, "a string");
+        return json.getText();
+    }
+
+    private long number(long max) throws IOException {
+        expect(JsonToken.VALUE_NUMBER_INT, "a whole number");
+        if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                || json.getLongValue() < 0
+                || json.getLongValue() > max) {
+            throw invalid("is not in 0.." + max);
+        }
+        return json.getLongValue();
+    }
+
+    private void expect(JsonToken token, String what) {
+        if (json.currentToken() != token) {
+            throw invalid("is not " + what);
+        }
+    }
+
+    private RequestFailedException unknown(String known) {
+        return invalid("is an unknown field; known are " + known);
+    }
+
+    /** Returns an error that gives its location as a JSON pointer, such as /records/3/value. */
+    private RequestFailedException invalid(String what) {
+        return RestErrorException.invalid(
+                TopicNameAndConfigValidator.abbreviate(
+                                json.getParsingContext().pathAsPointer().toString()) + " " + what);
+    }
+}

@@ -1,0 +1,62 @@
+package io.lograft.broker.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.grpc.MethodDescriptor;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.api.access.InProcessGrpcInvoker;
+import io.lograft.broker.http.WebRequest;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.LogRecord;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/**
+ * A request whose sender and route are known.
+ *
+ * @param variables the parts of the path that the route leaves open, in their order
+ * @param memory counts bytes of the heap until the response is made, or throws {@link RequestFailedException}
+ */
+record RestRequestContext(
+        WebRequest request,
+        List<String> variables,
+        RestParameters parameters,
+        Caller caller,
+        InProcessGrpcInvoker services,
+        IntConsumer memory) {
+
+    /** A record is on the heap as bytes, as a string and as a part of the response. */
+    private static final int COPIES_IN_RESPONSE = 3;
+
+    /** The topic or the queue. */
+    String name() {
+        return variables.getFirst();
+    }
+
+    RestEmbeddedFormat acceptedFormat() {
+        return RestEmbeddedFormat.ofAccepted(String.join(",", request.values("Accept")));
+    }
+
+    /** Writes a record in the accepted format. Compression lets other clients write far larger ones than a response may have. */
+    void render(JsonGenerator json, LogRecord record) throws IOException {
+        if (record.getSerializedSize() > RestApi.RENDERED_BYTES_MAX) {
+            throw new RequestFailedException(
+                    ErrorCode.RECORD_TOO_LARGE,
+                    "the record at offset " + record.getOffset() + " of " + record.getTopic() + "-"
+                            + record.getPartition() + " has " + record.getSerializedSize()
+                            + " bytes, and a response may have " + RestApi.RENDERED_BYTES_MAX
+                            + "; read it with another client");
+        }
+        memory.accept(COPIES_IN_RESPONSE * record.getSerializedSize());
+        acceptedFormat().write(json, record);
+    }
+
+    <Q, R> R invoke(MethodDescriptor<Q, R> method, Q message) {
+        return stream(method, List.of(message)).getFirst();
+    }
+
+    <Q, R> List<R> stream(MethodDescriptor<Q, R> method, List<Q> requests) {
+        return services.call(caller, method, requests, request.link().hasInputEnded());
+    }
+}

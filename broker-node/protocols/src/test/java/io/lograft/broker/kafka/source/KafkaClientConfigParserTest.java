@@ -1,0 +1,167 @@
+package io.lograft.broker.kafka.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.metadata.command.Mirror;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.JaasContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** In the files of this test, a tilde ends a line. */
+final class KafkaClientConfigParserTest {
+    private static final Mirror.Source SOURCE = new Mirror.Source("127.0.0.1:1", "old.properties", "");
+    private static final String SASL = "bootstrap.servers=127.0.0.1:1~security.protocol=SASL_PLAINTEXT~";
+
+    private static Map<String, String> parse(String lines) {
+        return KafkaClientConfigParser.parse(SOURCE, lines.replace('~', '\n'));
+    }
+
+    private static MirrorSourceConnections open(String lines) {
+        return new MirrorSourceConnections(new MirrorSourceClientConfig(SOURCE, parse(lines)));
+    }
+
+    /** What Kafka's client makes of the JAAS line. */
+    private static Map<String, Object> login(String lines) {
+        Password jaas = new Password(parse(lines).get(KafkaClientConfigParser.JAAS));
+        return Map.copyOf(JaasContext.loadClientContext(Map.of(KafkaClientConfigParser.JAAS, jaas))
+                .configurationEntries()
+                .getFirst()
+                .getOptions());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                SASL
+                        + "sasl.mechanism=plain ~sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required \\~ username=\"ann\" password=\"secret\";",
+                SASL
+                        + "sasl.mechanism=PLAIN~sasl.jaas.config='org.apache.kafka.common.security.plain.PlainLoginModule required username=\"ann\" password=\"secret\";'",
+                "metadata.broker.list=127.0.0.1:1~security.protocol=sasl_plaintext~sasl.mechanisms=SCRAM-SHA-512~sasl.username=ann~sasl.password=secret",
+                "bootstrap.servers=\"127.0.0.1:1\"~security.protocol=\"SASL_PLAINTEXT\"~sasl.mechanism=\"PLAIN\"~sasl.username=\"ann\"~sasl.password=\"secret\"",
+                "consumer.bootstrap.servers=127.0.0.1:1~consumer.security.protocol=SASL_PLAINTEXT~consumer.sasl.mechanism=PLAIN~consumer.sasl.username=ann~consumer.sasl.password=secret",
+                "clusters=source,target~source.bootstrap.servers=127.0.0.1:1~target.bootstrap.servers=127.0.0.1:2~security.protocol=SASL_PLAINTEXT~sasl.mechanism=PLAIN"
+                        + "~source.sasl.username=ann~source.consumer.sasl.password=secret~target.sasl.username=bob~target.sasl.password=other",
+                "source.cluster.bootstrap.servers=127.0.0.1:1~source.cluster.security.protocol=SASL_PLAINTEXT~source.cluster.sasl.mechanism=PLAIN~source.cluster.sasl.username=ann~source.cluster.sasl.password=secret"
+            })
+    void theFilesOfAllClientsGiveTheSameLogin(String lines) {
+        assertThat(parse(lines)).containsEntry(KafkaClientConfigParser.PROTOCOL, "SASL_PLAINTEXT");
+        assertThat(login(lines)).isEqualTo(Map.of("username", "ann", "password", "secret"));
+        open(lines).close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a\\users\\", "\"quoted\"", "a; b=\"c", "$1/+=", "gr\u00fc\u00df"})
+    void aPasswordOfLibrdkafkaIsTakenAsItIsWritten(String password) {
+        assertThat(login(SASL + "sasl.password=" + password + "\r~sasl.mechanism=PLAIN~sasl.username=ann"))
+                .containsEntry("password", password);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sasl.username=a~sasl.password=hunter2 | it needs sasl.mechanism
+            sasl.mechanism=PLAIN~sasl.username=hunter2 | no sasl.password
+            sasl.mechanism=PLAIN~sasl.pasword=hunter2 | SASL needs sasl.jaas.config, or sasl.username
+            sasl.mechanism=PLAIN~sasl.jaas.config=M required password=\u201chunter2\u201d; | typographic quotes
+            sasl.mechanism=PLAIN~sasl.jaas.config=com.acme.OwnLoginModule required password="hunter2"; | com.acme.OwnLoginModule
+            ssl.key.password=hunter2\\users | Write each backslash twice
+            sasl.mechanism=AWS_MSK_IAM~sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler | Sign in with SCRAM
+            """)
+    void whatIsInTheWayIsNamedWithoutASecret(String lines, String reason) {
+        assertThatThrownBy(() -> open(SASL + lines).close())
+                .isInstanceOf(RequestFailedException.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hunter2")
+                .hasNoCause();
+    }
+
+    @Test
+    void aFileWithoutALoginMayLeaveItsAddressesEmpty() {
+        assertThat(parse("bootstrap.servers=~security.protocol=ssl"))
+                .containsEntry(KafkaClientConfigParser.PROTOCOL, "SSL");
+    }
+
+    @Test
+    void noClusterGetsThePasswordOfAnother() {
+        assertThatThrownBy(() -> parse("a.bootstrap.servers=127.0.0.1:2~b.bootstrap.servers=127.0.0.1:3"))
+                .hasMessageContaining("in its a.bootstrap.servers or b.bootstrap.servers");
+        assertThat(parse("a.bootstrap.servers=127.0.0.1:1~b.bootstrap.servers=127.0.0.1:3~b.sasl.jaas.config=x"))
+                .doesNotContainKey(KafkaClientConfigParser.JAAS);
+        assertThatThrownBy(() -> open("source.security.protocol=SASL_SSL").close())
+                .hasMessageContaining("in its bootstrap.servers");
+    }
+
+    @Test
+    void aBrokerThatDoesNotAnswerIsExplainedByWhereItsAddressCameFrom() {
+        try (MirrorSourceConnections connections = open("producer.security.protocol=SSL")) {
+            assertThat(connections.unreachable(new Node(-1, "127.0.0.1", 1), null))
+                    .hasMessageEndingWith(
+                            "need security.protocol, which old.properties does not have (producer.security.protocol is not used)");
+            assertThat(connections.unreachable(new Node(2, "kafka", 9092), null))
+                    .hasMessageContaining("The source advertises this address for its broker 2")
+                    .hasMessageNotContaining("SASL");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sasl.oauthbearer.method=oidc~sasl.oauthbearer.client.id=ann~sasl.oauthbearer.client.secret=secret~sasl.oauthbearer.extensions=logicalCluster=c",
+                "sasl.oauthbearer.client.credentials.client.id=ann~sasl.oauthbearer.client.credentials.client.secret=secret",
+                "sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler"
+                        + "~sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId=\"ann\" clientSecret=\"secret\";"
+            })
+    void aTokenIsFetchedFromTheUrlOfTheFile(String lines) throws IOException {
+        List<String> logins = new CopyOnWriteArrayList<>();
+        HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        issuer.createContext("/token", exchange -> {
+            try (exchange) {
+                logins.add(exchange.getRequestHeaders().getFirst("Authorization"));
+                String token = base64("{\"alg\":\"RS256\"}") + "."
+                        + base64("{\"sub\":\"ann\",\"iat\":1,\"exp\":99999999999}") + ".c2ln";
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody()
+                        .write(("{\"access_token\":\"" + token + "\"}").getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        issuer.start();
+        try {
+            open(SASL + "sasl.mechanism=OAUTHBEARER~" + lines + "~sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:"
+                            + issuer.getAddress().getPort() + "/token")
+                    .close();
+        } finally {
+            issuer.stop(0);
+        }
+
+        assertThat(logins).containsOnly("Basic YW5uOnNlY3JldA==");
+    }
+
+    @Test
+    void theKeytabOfLibrdkafkaBecomesAJaasEntry() {
+        assertThat(parse(SASL + "sasl.kerberos.keytab=mirror.keytab~sasl.kerberos.principal=mirror@SHOP"))
+                .containsEntry("sasl.kerberos.service.name", "kafka")
+                .extractingByKey(KafkaClientConfigParser.JAAS)
+                .asString()
+                .contains("Krb5LoginModule required", " keyTab=\"mirror.keytab\" principal=\"mirror@SHOP\";");
+        assertThatThrownBy(() -> parse(SASL + "sasl.mechanisms=GSSAPI~sasl.kerberos.keytab=mirror.keytab"))
+                .hasMessageContaining("no sasl.kerberos.principal");
+    }
+
+    private static String base64(String text) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

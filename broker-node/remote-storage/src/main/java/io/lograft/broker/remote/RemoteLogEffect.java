@@ -1,0 +1,51 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An object store or metadata operation that a {@link RemoteLog} requests from its shell. One is in flight at a time,
+ * and each results in one event.
+ */
+public sealed interface RemoteLogEffect {
+    /** True if it reads the manifest or its pages, and nothing else. */
+    default boolean readsManifest() {
+        return this instanceof LoadManifest || this instanceof LoadPage || this instanceof ListKeys;
+    }
+
+    record LoadManifest(String key) implements RemoteLogEffect {}
+
+    record LoadPage(RemoteObject page) implements RemoteLogEffect {}
+
+    /** Looks among the partition's keys for objects that have all offsets of an extent. */
+    record FindObjects(String prefix, RemoteExtent extent) implements RemoteLogEffect {}
+
+    /**
+     * Stores the batches from an offset as one object.
+     *
+     * @param endOffset no batch reaches beyond it; the object ends earlier if it is full
+     * @param previous the object that ends at the offset, which has the producers there
+     */
+    record Upload(String key, long fromOffset, long endOffset, Optional<RemoteObject> previous)
+            implements RemoteLogEffect {}
+
+    /** Stores the new page, if there is one, and then the manifest. */
+    record StoreManifest(String key, RemoteManifest manifest, Optional<Page> page) implements RemoteLogEffect {
+        public record Page(String key, List<RemoteObject> objects) {}
+    }
+
+    /** Proposes a pointer to the quorum. */
+    record Commit(MetadataRecord.RemoteLogRecord pointer) implements RemoteLogEffect {}
+
+    /** Tells the quorum that a sealed partition has uploaded all its records. */
+    record ConfirmTail() implements RemoteLogEffect {}
+
+    /** Lists the partition's keys, and loads the pages among these entries. */
+    record ListKeys(String prefix, List<RemoteObject> entries) implements RemoteLogEffect {}
+
+    record Delete(List<String> keys) implements RemoteLogEffect {}
+}

@@ -1,0 +1,128 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.retention.LeaderLogSnapshot;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.EpochStart;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Builds a partition's next manifest, the list of its objects in remote storage. */
+final class RemoteManifestBuilder {
+    private final List<RemoteObject> entries = new ArrayList<>();
+    private final List<EpochStart> epochs = new ArrayList<>();
+    private final boolean isBackup;
+    private long tombstonesNeededFrom;
+    private long startOffset;
+    private long endOffset;
+    private long uploadedMs;
+
+    /** Starts a manifest without objects. */
+    RemoteManifestBuilder(boolean isBackup, long startOffset, long tombstonesNeededFrom) {
+        this.isBackup = isBackup;
+        this.tombstonesNeededFrom = tombstonesNeededFrom;
+        this.startOffset = startOffset;
+        this.endOffset = startOffset;
+    }
+
+    RemoteManifestBuilder(RemoteManifest present) {
+        this(present.extent(), present.tombstonesNeededFrom(), present.entries());
+    }
+
+    RemoteManifestBuilder(RemoteExtent extent, long tombstonesNeededFrom, List<RemoteObject> entries) {
+        this(extent.isBackup(), extent.startOffset(), tombstonesNeededFrom);
+        this.entries.addAll(entries);
+        epochs.addAll(extent.epochs());
+        endOffset = extent.endOffset();
+        uploadedMs = extent.uploadedMs();
+    }
+
+    boolean isBackup() {
+        return isBackup;
+    }
+
+    long startOffset() {
+        return startOffset;
+    }
+
+    long endOffset() {
+        return endOffset;
+    }
+
+    List<RemoteObject> entries() {
+        return entries;
+    }
+
+    /** True if compaction may have removed a tombstone at or above the offset whose key has a value in these objects. */
+    boolean mayMissTombstone(long offset, LeaderLogSnapshot log) {
+        return isBackup && log.compaction().tombstonesGoneBelow() > Math.max(offset, tombstonesNeededFrom);
+    }
+
+    /** The next records come from this log, which may be less compacted than that of an earlier leader. */
+    void continueFrom(LeaderLogSnapshot log) {
+        tombstonesNeededFrom = Math.min(tombstonesNeededFrom, log.tombstonesAppliedBelow());
+    }
+
+    void append(RemoteObject object, List<EpochStart> ofObject) {
+        Check.equal(object.baseOffset(), endOffset, "an uploaded object does not begin at the remote end");
+        entries.add(object);
+        endOffset = object.nextOffset();
+        uploadedMs = object.uploadedMs();
+        for (EpochStart epoch : ofObject) {
+            if (epochs.isEmpty() || epochs.getLast().epoch() < epoch.epoch()) {
+                epochs.add(epoch);
+            }
+        }
+    }
+
+    /** Raises the start, and the end with it if that is lower. */
+    void startAt(long offset) {
+        startOffset = Math.max(startOffset, offset);
+        endOffset = Math.max(endOffset, offset);
+        entries.removeIf(entry -> entry.nextOffset() <= startOffset);
+        while (!epochs.isEmpty() && (epochs.size() > 1 ? epochs.get(1).startOffset() : endOffset) <= startOffset) {
+            epochs.removeFirst();
+        }
+    }
+
+    /** Puts the objects of the first entry, a page, in its place. */
+    void unfold(List<RemoteObject> objects) {
+        entries.removeFirst();
+        entries.addAll(0, objects);
+        startAt(startOffset);
+    }
+
+    /**
+     * Moves the newest objects but the last to a page, if there are enough. The oldest objects stay in the manifest
+     * too, so that they can expire one by one.
+     */
+    Optional<RemoteLogEffect.StoreManifest.Page> fold(int pageEntries, Function<RemoteObject, String> keyOfPage) {
+        long loose =
+                entries.reversed().stream().takeWhile(entry -> !entry.isPage()).count();
+        if (loose <= (loose == entries.size() ? 2L * pageEntries : pageEntries)) {
+            return Optional.empty();
+        }
+        List<RemoteObject> folded = entries.subList(entries.size() - 1 - pageEntries, entries.size() - 1);
+        var page = new RemoteLogEffect.StoreManifest.Page(keyOfPage.apply(folded.getFirst()), List.copyOf(folded));
+        folded.clear();
+        folded.add(RemoteObject.page(page.key(), page.objects()));
+        return Optional.of(page);
+    }
+
+    RemoteManifest build(MetadataRecord.RemoteLogRecord present, RemoteManifest.Topic topic) {
+        RemoteExtent extent = new RemoteExtent(
+                isBackup,
+                startOffset,
+                endOffset,
+                entries.stream().mapToLong(RemoteObject::sizeBytes).sum(),
+                entries.stream().mapToLong(RemoteObject::maxTimestampMs).max().orElse(-1),
+                uploadedMs,
+                epochs.subList(Math.max(0, epochs.size() - RemoteExtent.EPOCHS_MAX), epochs.size()));
+        return new RemoteManifest(present.id(), present.generation() + 1, topic, extent, tombstonesNeededFrom, entries);
+    }
+}

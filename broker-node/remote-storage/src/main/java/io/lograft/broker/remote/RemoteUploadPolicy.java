@@ -1,0 +1,164 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.retention.LeaderLogSnapshot;
+import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.retention.RetentionPolicy;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.metadata.command.RemoteExtent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Evaluates a snapshot of a partition for tiered storage: whether an upload or a full rewrite is due, and where
+ * retention puts the remote start offset.
+ */
+record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
+    private LeaderLogSnapshot log() {
+        return tick.log();
+    }
+
+    private RemoteExtent extent() {
+        return tick.pointer().extent();
+    }
+
+    boolean copies() {
+        return log().tier().mode() == TierConfig.Mode.COPY;
+    }
+
+    /**
+     * Returns true if the remote copy should be the backup of a compacted log rather than a tier. A tier with records
+     * that the brokers lack stays one, even if the default changes to compaction.
+     */
+    boolean wantsBackup() {
+        boolean isOnlyCopy =
+                !extent().isBackup() && extent().hasRecords() && extent().startOffset() < log().startOffset();
+        return log().cleanup().compacts() && !isOnlyCopy;
+    }
+
+    /** True if the partition is to give up its manifest. The local log must have taken over the start by then. */
+    boolean shouldDropManifest() {
+        boolean isSpent = !extent().hasRecords() && (!copies() || extent().isBackup() != wantsBackup());
+        return (tick.pointer().hasManifest() || extent().endOffset() > 0)
+                && (isSpent || log().tier().mode() == TierConfig.Mode.DISCARD)
+                && log().startOffset() >= Math.min(extent().startOffset(), log().highWatermark());
+    }
+
+    /** True if committed records have waited long enough, or fill an object. */
+    boolean isUploadDue() {
+        long from = Math.max(extent().endOffset(), log().startOffset());
+        return copies()
+                && log().stableOffset() > from
+                && (tick.isTailPending() || isIntervalOver() || log().stableBytesFrom(from) >= limits.objectBytes());
+    }
+
+    /** An upload time in the future comes from a wrong clock, and must not stop uploads. */
+    boolean isIntervalOver() {
+        long ageMs = tick.wallMs() - extent().uploadedMs();
+        return ageMs < 0 || ageMs >= log().tier().uploadIntervalMs() || extent().uploadedMs() == 0;
+    }
+
+    /**
+     * True if the whole log is to be uploaded again, in place of these objects. That keeps a backup within twice the size
+     * of its compacted log, and removes the values whose tombstones it has missed. A restored backup is replaced as well,
+     * because the cluster that it comes from may delete its objects at any time.
+     */
+    boolean isRewriteDue(RemoteManifestBuilder present, boolean wouldAppend, String ownPrefix) {
+        boolean isPossible = copies()
+                && extent().hasRecords()
+                && log().stableOffset() >= extent().endOffset()
+                && log().stableOffset() > log().startOffset();
+        boolean isBloated = extent().isBackup() && extent().sizeBytes() > 2 * log().sizeBytes() && isIntervalOver();
+        boolean isBorrowed = extent().isBackup()
+                && present.entries().stream().anyMatch(entry -> !entry.key().startsWith(ownPrefix));
+        return isPossible
+                && (extent().isBackup() != wantsBackup()
+                        || isBloated
+                        || isBorrowed
+                        || (wouldAppend && present.mayMissTombstone(extent().endOffset(), log())));
+    }
+
+    /** Where the partition is to start. A backup follows its local log, which has its own retention. */
+    long startOffset(RemoteManifestBuilder builder) {
+        if (builder.isBackup()) {
+            return log().startOffset();
+        }
+        return Math.max(
+                log().wantedStartOffset(),
+                retainedFrom(objects(builder.entries()), builder.endOffset(), log().heldFrom()));
+    }
+
+    boolean isHeldTier() {
+        return log().heldFrom() < Long.MAX_VALUE
+                && !wantsBackup()
+                && !extent().isBackup()
+                && (copies() || tick.pointer().hasManifest());
+    }
+
+    /** Where retention would have a tier start if nothing held it. Without {@code entries}, all objects count as one. */
+    long expiredBelow(List<RemoteObject> entries) {
+        return retainedFrom(entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), Long.MAX_VALUE);
+    }
+
+    private List<RetainedSegment> allAsOne() {
+        RemoteExtent all = extent();
+        return all.hasRecords()
+                ? List.of(new RetainedSegment(
+                        all.startOffset(), all.endOffset(), all.sizeBytes(), all.maxTimestampMs(), all.uploadedMs()))
+                : List.of();
+    }
+
+    private static List<RetainedSegment> objects(List<RemoteObject> entries) {
+        return entries.stream()
+                .map(entry -> new RetainedSegment(
+                        entry.baseOffset(),
+                        entry.nextOffset(),
+                        entry.sizeBytes(),
+                        entry.maxTimestampMs(),
+                        entry.uploadedMs()))
+                .toList();
+    }
+
+    /** A later start, if retention takes all that is uploaded. The pointer tells that without the manifest. */
+    OptionalLong startBeyondAllObjects() {
+        RemoteExtent all = extent();
+        if (all.isBackup() || wantsBackup()) {
+            return OptionalLong.empty();
+        }
+        long start = retainedFrom(allAsOne(), all.endOffset(), log().heldFrom());
+        boolean isBeyond =
+                all.hasRecords() ? start >= all.endOffset() : start > Math.max(all.endOffset(), log().startOffset());
+        return isBeyond ? OptionalLong.of(start) : OptionalLong.empty();
+    }
+
+    private long retainedFrom(List<RetainedSegment> objects, long end, long heldFrom) {
+        if (!log().cleanup().deletes()) {
+            return 0;
+        }
+        OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(tick.wallMs()) : OptionalLong.empty();
+        return RetentionPolicy.logStart(
+                wholeLog(objects, end), log().cleanup().retention(), Math.min(log().highWatermark(), heldFrom), wallMs);
+    }
+
+    /**
+     * The objects, and then the local segments beyond them. The segment that the last object ends in counts no bytes.
+     * So no byte counts twice, and nothing within {@code retention.bytes} is deleted.
+     */
+    private List<RetainedSegment> wholeLog(List<RetainedSegment> objects, long end) {
+        List<RetainedSegment> whole = new ArrayList<>(objects);
+        for (RetainedSegment local : log().segments()) {
+            if (local.baseOffset() >= end || (local.nextOffset() > end && whole.isEmpty())) {
+                whole.add(local);
+            } else if (local.nextOffset() > end) {
+                whole.add(
+                        new RetainedSegment(end, local.nextOffset(), 0, local.maxTimestampMs(), local.lastAppendMs()));
+            }
+        }
+        // The policy spares the last segment, as the one that is written to.
+        if (log().segments().getLast().nextOffset() <= end) {
+            whole.add(new RetainedSegment(end, end, 0, -1, tick.wallMs()));
+        }
+        return whole;
+    }
+}

@@ -1,0 +1,73 @@
+package io.lograft.broker.remote.backup;
+
+import java.util.stream.LongStream;
+
+/**
+ * This broker's share of the cluster's backups: the metadata and the restore points, if it is the task owner.
+ * Owned by: the context's loop, but for the public methods, which any thread may call.
+ */
+public final class ClusterBackupRuntime {
+    private static final long TICK_MS = 2_000;
+
+    /**
+     * How recent the backups are that this broker is in charge of. A time is 0 if it has none of that kind.
+     *
+     * @param overdueMs the longest time for which it has tried to save a change
+     */
+    public record Recency(long metadataSavedMs, long offsetsSavedMs, long overdueMs) {}
+
+    private final BackupContext context;
+    private final BackupProgress legacy;
+
+    private final MetadataBackupWriter metadata;
+    private final RestorePointWriter points;
+
+    /** An unfinished restore blocks all backups, so its duration counts as overdue. */
+    private long restoringSinceMs = Long.MAX_VALUE;
+
+    private volatile Recency recency = new Recency(0, 0, 0);
+
+    /**
+     * Creates the backups, which run from {@link #start} on.
+     *
+     * @param legacy the backups of offsets that a cluster writes until it supports restore points
+     */
+    public ClusterBackupRuntime(
+            BackupContext context, RestorePointWriter.PointSources sources, BackupProgress legacy, long intervalMs) {
+        this.context = context;
+        this.legacy = legacy;
+        this.metadata = new MetadataBackupWriter(context);
+        this.points = new RestorePointWriter(context, sources, metadata, intervalMs);
+    }
+
+    /** Runs until the loop is closed. */
+    public void start() {
+        metadata.start();
+        context.tasks().start(points);
+        context.loop().scheduleEvery(TICK_MS, this::publishRecency);
+    }
+
+    public RestorePointWriter points() {
+        return points;
+    }
+
+    public Recency recency() {
+        Recency others = recency;
+        RestorePointWriter.PointStatus point = points.status();
+        return new Recency(
+                others.metadataSavedMs(),
+                Math.max(others.offsetsSavedMs(), point.timeMs()),
+                Math.max(others.overdueMs(), point.delayMs()));
+    }
+
+    private void publishRecency() {
+        long nowMs = context.loop().clock().nowMs();
+        boolean isRestoring = context.image().get().remote().isBeingRestored();
+        restoringSinceMs = isRestoring ? Math.min(restoringSinceMs, nowMs) : Long.MAX_VALUE;
+        recency = new Recency(
+                metadata.savedMs(),
+                legacy.savedMs(),
+                LongStream.of(metadata.overdueMs(), legacy.overdueMs())
+                        .reduce(isRestoring ? nowMs - restoringSinceMs : 0, Math::max));
+    }
+}

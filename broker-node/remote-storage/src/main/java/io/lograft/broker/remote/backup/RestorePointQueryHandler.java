@@ -1,0 +1,102 @@
+package io.lograft.broker.remote.backup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
+import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
+import io.lograft.broker.remote.runtime.RemoteLogScheduler;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.service.offset.LeaderOffsetLookup;
+import io.lograft.broker.service.offset.OffsetLookupQuery;
+import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.InternalTopic;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * Handles the restore point writer's queries for the partitions that this broker leads: returns committed offsets and
+ * end offsets, and triggers uploads. Thread-safe.
+ */
+public record RestorePointQueryHandler(
+        Supplier<ClusterImage> image,
+        Supplier<CompletableFuture<List<ShardOffsets>>> coordinators,
+        LeaderOffsetLookup offsets,
+        PartitionRegistry replicas,
+        RemoteLogScheduler uploads) {
+    /** Queries share the partition loops with records, and must not fill their mailboxes. */
+    private static final int QUERY_BATCH_SIZE = 500;
+
+    /** Handles the queries. Omits partitions that are not ready here in the requested leader epoch. */
+    public CompletableFuture<List<PartitionResponse>> handle(List<PartitionQuery> queries) {
+        Map<Boolean, List<PartitionQuery>> isOfCoordinator = queries.stream()
+                .collect(Collectors.partitioningBy(query -> kindOf(query).isPresent()));
+        CompletableFuture<List<PartitionResponse>> all = positions(isOfCoordinator.get(true));
+        for (List<PartitionQuery> portion : isOfCoordinator.get(false).stream()
+                .gather(Gatherers.windowFixed(QUERY_BATCH_SIZE))
+                .toList()) {
+            all = all.thenCompose(before -> {
+                var ends = portion.stream().map(this::end).toList();
+                return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new))
+                        .thenApply(done -> Stream.concat(
+                                        before.stream(), ends.stream().flatMap(end -> end.join().stream()))
+                                .toList());
+            });
+        }
+        return all;
+    }
+
+    private Optional<InternalTopic> kindOf(PartitionQuery query) {
+        return image.get().topic(query.partition().topic()).flatMap(TopicImage::internalTopic);
+    }
+
+    private CompletableFuture<List<PartitionResponse>> positions(List<PartitionQuery> queries) {
+        return queries.isEmpty()
+                ? completedFuture(List.of())
+                : coordinators
+                        .get()
+                        .thenApply(shards -> queries.stream()
+                                .flatMap(query -> shards.stream()
+                                        .filter(shard -> matches(shard, query))
+                                        .map(shard -> new PartitionResponse(
+                                                query.partition(), shard.offsets(), shard.pending(), 0, 0, 0)))
+                                .toList());
+    }
+
+    private boolean matches(ShardOffsets shard, PartitionQuery query) {
+        InternalTopic topic = shard.kind() == BackupKeys.GROUPS ? InternalTopic.OFFSETS : InternalTopic.QUEUES;
+        return shard.partition() == query.partition().partition()
+                && shard.leaderEpoch() == query.leaderEpoch()
+                && kindOf(query).equals(Optional.of(topic));
+    }
+
+    /** A new leader's view may lag behind what was acknowledged, so the end is asked for as a client does. */
+    private CompletableFuture<Optional<PartitionResponse>> end(PartitionQuery query) {
+        return offsets.find(new OffsetLookupQuery(
+                        query.partition(), query.leaderEpoch(), new OffsetLookupQuery.Position.Latest()))
+                // The topic may be a coordinators' one, of which this broker has only just heard.
+                .thenApply(finding -> finding instanceof OffsetLookupResult.Found end
+                                && kindOf(query).isEmpty()
+                        ? replicas.find(query.partition()).map(replica -> upload(query, replica.view(), end.offset()))
+                        : Optional.empty());
+    }
+
+    /** It waits for open transactions first, so that a point costs one upload and not many small ones. */
+    private PartitionResponse upload(PartitionQuery query, ReplicaReadView view, long highWatermark) {
+        if (query.uploadBelow() > 0 && query.uploadBelow() <= view.lastStableOffset()) {
+            uploads.uploadNow(query.partition(), query.uploadBelow());
+        }
+        return new PartitionResponse(
+                query.partition(), List.of(), Set.of(), view.logStartOffset(), view.lastStableOffset(), highWatermark);
+    }
+}

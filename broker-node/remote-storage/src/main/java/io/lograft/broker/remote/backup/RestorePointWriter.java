@@ -1,0 +1,323 @@
+package io.lograft.broker.remote.backup;
+
+import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.point.RestorePointBlockedReason;
+import io.lograft.broker.remote.point.RestorePointBuilder;
+import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
+import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FailedResult;
+import io.lograft.model.Failure;
+import io.lograft.model.InternalTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the cluster's restore points while this is the task owner, by carrying out one {@link RestorePointBuilder}
+ * after the other. Owned by: the context's loop, except for {@link #status} and {@link #takeNow}, which any thread may
+ * call.
+ */
+public final class RestorePointWriter implements ClusterTask {
+    private static final Logger LOG = LoggerFactory.getLogger(RestorePointWriter.class);
+    private static final long TICK_MS = 500;
+    private static final long SLOW_MS = 2_000;
+    private static final int KEPT = 3;
+    private static final int CALLERS_MAX = 32;
+
+    /**
+     * The cluster services that the writer uses. Each future eventually completes, and a failure is retried.
+     *
+     * @param barrier completes once this broker's image has every change that was committed before the call
+     */
+    public record PointSources(
+            Supplier<CompletableFuture<?>> barrier,
+            BiFunction<BrokerId, List<PartitionQuery>, CompletableFuture<List<PartitionResponse>>> leaders,
+            BackupPart schemas) {}
+
+    /** The result of {@link #takeNow}. */
+    public sealed interface PointOutcome {
+        /** The store has all that was acknowledged before {@code timeMs}. */
+        record Saved(RestorePoint point, long timeMs) implements PointOutcome {}
+
+        record Late(RestorePointBlockedReason blockedReason) implements PointOutcome {}
+
+        /** The request was refused, and may be retried. */
+        record Declined(Failure failure) implements PointOutcome, FailedResult {
+            public Declined(ErrorCode code, String message) {
+                this(new Failure(code, message));
+            }
+        }
+    }
+
+    /**
+     * The status for operators. Everything is 0 or empty while another broker is in charge.
+     *
+     * @param timeMs of the newest point
+     * @param delayMs how long the next one has been in progress
+     */
+    public record PointStatus(long timeMs, long delayMs, Optional<RestorePointBlockedReason> blockedReason) {
+        static final PointStatus NONE = new PointStatus(0, 0, Optional.empty());
+
+        /** Returns the delay if the point is now blocked by this cause, and otherwise 0. */
+        public long delayMsBy(RestorePointBlockedReason.Cause cause) {
+            return blockedReason.filter(present -> present.cause() == cause).isPresent() ? delayMs : 0;
+        }
+    }
+
+    /** {@code number} is that of the first attempt that begins after the call. */
+    private record Waiter(long number, long deadlineMs, CompletableFuture<PointOutcome> outcome) {}
+
+    private final BackupContext context;
+    private final PointSources sources;
+    private final MetadataBackupWriter metadata;
+    private final long intervalMs;
+    private final List<Waiter> callers = new ArrayList<>();
+
+    /** Null while another broker is in charge. */
+    private RotatingBackupWriter series;
+    /** Null between two attempts. */
+    private Attempt running;
+    /** Null until this series has saved a point. */
+    private Attempt saved;
+
+    private long attemptCount;
+    /** The number of the last attempt that a caller has asked for. */
+    private long wantedNumber;
+
+    private Optional<OriginRecord> origin = Optional.empty();
+    private long dueMs;
+    private volatile PointStatus status = PointStatus.NONE;
+
+    RestorePointWriter(BackupContext context, PointSources sources, MetadataBackupWriter metadata, long intervalMs) {
+        this.context = context;
+        this.sources = sources;
+        this.metadata = metadata;
+        this.intervalMs = intervalMs;
+    }
+
+    public PointStatus status() {
+        return status;
+    }
+
+    /** Waits for a point that begins after this call. Never fails. */
+    public CompletableFuture<PointOutcome> takeNow(long timeoutMs) {
+        CompletableFuture<PointOutcome> caller = new CompletableFuture<>();
+        context.loop().execute(() -> {
+            if (callers.size() >= CALLERS_MAX) {
+                caller.complete(
+                        new PointOutcome.Declined(ErrorCode.BUSY, CALLERS_MAX + " calls wait for a restore point"));
+                return;
+            }
+            wantedNumber = attemptCount + 1;
+            callers.add(new Waiter(wantedNumber, nowMs() + timeoutMs, caller));
+            context.tasks().tickNow(this);
+            if (series == null) {
+                declineCallers();
+            }
+        });
+        return caller;
+    }
+
+    @Override
+    public String name() {
+        return "restore_point";
+    }
+
+    @Override
+    public Schedule schedule() {
+        return Schedule.everyTick(TICK_MS);
+    }
+
+    @Override
+    public boolean isEnabled(ClusterImage image) {
+        return image.supports(Feature.RESTORE_POINTS);
+    }
+
+    @Override
+    public void onElected(ClusterImage image) {
+        series = new RotatingBackupWriter(context, BackupKeys.POINTS.prefix(image.clusterId()), KEPT);
+        series.loadLastBackupTime();
+        dueMs = nowMs();
+    }
+
+    /** Advances the current attempt without waiting for it, so that the callers' deadlines are checked at each tick. */
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        RunResult lastAttempt = running == null ? RunResult.DONE : RunResult.UNFINISHED;
+        startAttemptIfDue(image);
+        if (running != null) {
+            completeCallers(caller -> nowMs() >= caller.deadlineMs(), new PointOutcome.Late(running.blockedReason));
+            running.proceed();
+        }
+        publish();
+        return CompletableFuture.completedFuture(lastAttempt);
+    }
+
+    private void startAttemptIfDue(ClusterImage image) {
+        // Positions from before the end of a restore say nothing about the restored cluster.
+        boolean isOutdated = !origin.equals(image.remote().origin());
+        if (isOutdated) {
+            origin = image.remote().origin();
+            saved = null;
+        }
+        if (isOutdated || (running == null && (nowMs() >= dueMs || wantedNumber > attemptCount))) {
+            if (wantedNumber > attemptCount) {
+                // An operator's point replaces whatever backup the store may have lost.
+                series.invalidate();
+                metadata.invalidate();
+                sources.schemas().invalidate();
+            }
+            running = new Attempt();
+            dueMs = nowMs() + intervalMs;
+        }
+    }
+
+    @Override
+    public void onResigned() {
+        series = null;
+        running = null;
+        saved = null;
+        status = PointStatus.NONE;
+        declineCallers();
+    }
+
+    private void declineCallers() {
+        completeCallers(
+                caller -> true,
+                new PointOutcome.Declined(
+                        ErrorCode.UNAVAILABLE, "broker " + context.self() + " is not in charge of the backups now"));
+    }
+
+    private void publish() {
+        status = new PointStatus(
+                saved == null || series.savedMs() == 0 ? series.savedMs() : saved.wallMs,
+                running == null ? 0 : nowMs() - running.begunMs,
+                Optional.ofNullable(running).map(attempt -> attempt.blockedReason));
+    }
+
+    private void completeCallers(Predicate<Waiter> matches, PointOutcome outcome) {
+        List<Waiter> matching = callers.stream().filter(matches).toList();
+        callers.removeAll(matching);
+        matching.forEach(caller -> caller.outcome().complete(outcome));
+    }
+
+    private long nowMs() {
+        return context.loop().clock().nowMs();
+    }
+
+    /** The work on one draft. It waits for one thing at a time. After a failure, the next tick continues it. */
+    private final class Attempt {
+        private final RestorePointBuilder draft = new RestorePointBuilder();
+        private final long number = ++attemptCount;
+        private final long begunMs = nowMs();
+        private final long wallMs = context.loop().clock().wallMs();
+        /** The first confirmed index. A deposed writer's late point has a lower one than its successor's. */
+        private long order = Long.MAX_VALUE;
+
+        private RestorePointBlockedReason blockedReason = RestorePointBlockedReason.CONTROLLER;
+        private boolean isWaiting;
+        private boolean requestsUploads = saved == null || number == wantedNumber;
+
+        void proceed() {
+            if (context.image().get().remote().isBeingRestored()) {
+                blockedReason = RestorePointBlockedReason.RESTORE;
+            } else if (!isWaiting) {
+                await(
+                        sources.barrier().get(),
+                        RestorePointBlockedReason.CONTROLLER,
+                        () -> advance(context.image().get()));
+            }
+        }
+
+        private void advance(ClusterImage image) {
+            order = Math.min(order, image.index());
+            RestorePointBuilder.Step step = draft.advance(image);
+            if (step == RestorePointBuilder.Step.UPLOADS && !requestsUploads) {
+                requestsUploads = draft.isWorthUploads(saved.draft.build(), begunMs + intervalMs - saved.begunMs);
+            }
+            if (step == RestorePointBuilder.Step.COMPLETE) {
+                save(image);
+            } else if (step == RestorePointBuilder.Step.UPLOADS && !requestsUploads) {
+                running = null;
+            } else {
+                queryLeaders();
+            }
+        }
+
+        private void queryLeaders() {
+            blockedReason = draft.blockedReason().orElseThrow();
+            CompletableFuture<?>[] responses = draft.queries().entrySet().stream()
+                    .map(asked -> sources.leaders()
+                            .apply(asked.getKey(), asked.getValue())
+                            .thenAcceptAsync(parts -> parts.forEach(draft::onResponse), context.loop()))
+                    .toArray(CompletableFuture[]::new);
+            await(CompletableFuture.allOf(responses), blockedReason, () -> {
+                if (draft.blockedReason().isEmpty()) {
+                    proceed();
+                }
+            });
+        }
+
+        /** The point comes last, so that the store has its topics, and the schemas of its records. */
+        private void save(ClusterImage image) {
+            if (image.topic(InternalTopic.SCHEMAS.topicName()).isPresent()) {
+                await(sources.schemas().save(), RestorePointBlockedReason.SCHEMAS, this::saveMetadata);
+            } else {
+                saveMetadata();
+            }
+        }
+
+        private void saveMetadata() {
+            await(metadata.save(), RestorePointBlockedReason.STORE, this::savePoint);
+        }
+
+        private void savePoint() {
+            RestorePoint point = draft.build();
+            // An empty cluster may yet be restored into, and must then not have a point without the restored offsets.
+            boolean isEmpty = origin.isEmpty()
+                    && context.image().get().topics().stream().allMatch(TopicImage::internal)
+                    && point.groups().isEmpty()
+                    && point.queues().isEmpty();
+            List<?> content = isEmpty || metadata.savedMs() == 0 ? List.of() : List.of(point);
+            await(
+                    series.save(content, order, wallMs, timeMs -> point.encode()),
+                    RestorePointBlockedReason.STORE,
+                    () -> {
+                        saved = this;
+                        running = null;
+                        publish();
+                        completeCallers(caller -> caller.number() <= number, new PointOutcome.Saved(point, wallMs));
+                    });
+        }
+
+        /** {@code cause} is shown only if the work fails or is slow, so that the shown cause of a long wait is steady. */
+        private void await(CompletableFuture<?> work, RestorePointBlockedReason cause, Runnable then) {
+            isWaiting = true;
+            context.loop().schedule(SLOW_MS, () -> blockedReason = work.isDone() ? blockedReason : cause);
+            var unused = work.whenComplete((done, failure) -> context.loop().execute(() -> {
+                isWaiting = false;
+                if (failure != null) {
+                    blockedReason = cause;
+                    LOG.debug("the restore point waits, because {}: {}", cause.text(), failure.toString());
+                } else if (equals(running)
+                        && origin.equals(context.image().get().remote().origin())) {
+                    then.run();
+                }
+            }));
+        }
+    }
+}

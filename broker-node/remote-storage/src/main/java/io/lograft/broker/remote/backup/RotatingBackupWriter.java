@@ -1,0 +1,205 @@
+package io.lograft.broker.remote.backup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.cluster.ClusterTask.RunResult;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.FutureErrors;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes successive backups to one directory of the object store. It writes only if the content has changed, and
+ * deletes all but the newest few. Owned by: the context's loop.
+ */
+public final class RotatingBackupWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(RotatingBackupWriter.class);
+    private static final long WARN_AGAIN_MS = 600_000;
+
+    private final BackupContext context;
+    private final String directory;
+    private final int keptCount;
+
+    /** The keys in the directory, ascending; null if they have to be listed. */
+    private List<String> keys;
+
+    /** The content of the newest backup; null if it is not known. */
+    private List<?> saved;
+
+    /** Completes when the last backup is over, with or without success. */
+    private CompletableFuture<?> lastOperation = completedFuture(null);
+
+    private long savedMs;
+    private long changedSinceMs = Long.MAX_VALUE;
+    private long warnAtMs = Long.MIN_VALUE;
+
+    public RotatingBackupWriter(BackupContext context, String directory, int keptCount) {
+        this.context = context;
+        this.directory = directory;
+        this.keptCount = keptCount;
+    }
+
+    /** Returns true if backups may be written. A half-restored cluster would only be a second, useless one to restore from. */
+    public static boolean isAllowedIn(ClusterImage image) {
+        return image.supports(Feature.REMOTE_STORAGE) && !image.remote().isBeingRestored();
+    }
+
+    /** For how long a change has been known without being saved; 0 if there is none. */
+    public long overdueMs() {
+        return changedSinceMs == Long.MAX_VALUE ? 0 : context.loop().clock().nowMs() - changedSinceMs;
+    }
+
+    /** When the newest backup was written; 0 before the first that this series knows of. */
+    public long savedMs() {
+        return savedMs;
+    }
+
+    /**
+     * Saves the content if it has changed, unless a backup is in flight. The caller retries by calling this again.
+     *
+     * @param content only for comparisons. No first backup is written for an empty one
+     * @param bytesAt encodes the backup of a time, on another thread
+     */
+    public CompletableFuture<RunResult> offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
+        if (!lastOperation.isDone()) {
+            return completedFuture(RunResult.UNFINISHED);
+        }
+        return save(content, order, context.loop().clock().wallMs(), bytesAt)
+                .handle((done, logged) -> logged == null ? RunResult.DONE : RunResult.UNFINISHED);
+    }
+
+    /**
+     * Saves like {@link #offer}, but queues behind a running operation, and completes once the store has the content.
+     */
+    CompletableFuture<Void> save(List<?> content, long order, long wallMs, LongFunction<byte[]> bytesAt) {
+        CompletableFuture<Void> saving = lastOperation.thenCompose(free -> {
+            if (content.equals(saved)) {
+                return completedFuture(null);
+            }
+            changedSinceMs = Math.min(changedSinceMs, context.loop().clock().nowMs());
+            return listed().thenComposeAsync(
+                            before -> content.isEmpty() && before.isEmpty()
+                                    ? completedFuture(before)
+                                    : write(before, next(before, order, wallMs), bytesAt),
+                            context.encoders())
+                    .handleAsync((after, failure) -> written(content, after, failure), context.loop())
+                    .thenCompose(pruned -> pruned);
+        });
+        lastOperation = saving.exceptionally(logged -> null);
+        return saving;
+    }
+
+    /** Forces the next backup to be written even if its content is unchanged. */
+    void invalidate() {
+        saved = null;
+        keys = null;
+    }
+
+    /** Learns the time of the newest backup, which another broker may have written. */
+    void loadLastBackupTime() {
+        lastOperation = lastOperation
+                .thenCompose(free -> listed())
+                .handleAsync(
+                        (found, failure) -> {
+                            if (failure == null) {
+                                updateSavedTime(found);
+                            } else {
+                                warn("cannot list the backups", failure);
+                            }
+                            return null;
+                        },
+                        context.loop());
+    }
+
+    private CompletableFuture<List<String>> listed() {
+        return keys != null
+                ? completedFuture(keys)
+                : context.store()
+                        .listAll(directory)
+                        .thenApply(found ->
+                                found.stream().map(ObjectStore.Listed::key).toList());
+    }
+
+    /** Sorts after the other backups of its order, even if the clock has gone back. */
+    private BackupKeys.Version next(List<String> before, long order, long wallMs) {
+        long timeMs = before.stream()
+                .flatMap(key -> BackupKeys.parse(key).stream())
+                .filter(version -> version.order() == order)
+                .mapToLong(version -> version.timeMs() + 1)
+                .reduce(wallMs, Math::max);
+        return new BackupKeys.Version(directory, order, timeMs);
+    }
+
+    private CompletableFuture<List<String>> write(
+            List<String> before, BackupKeys.Version version, LongFunction<byte[]> bytesAt) {
+        List<String> after = new ArrayList<>(before);
+        after.add(version.key());
+        after.sort(null);
+        return context.store()
+                .put(version.key(), List.of(ByteBuffer.wrap(bytesAt.apply(version.timeMs()))))
+                .thenApply(done -> after);
+    }
+
+    private CompletableFuture<Void> written(List<?> content, List<String> after, Throwable failure) {
+        if (failure != null) {
+            // The write may have taken place nevertheless.
+            saved = null;
+            end(null, "cannot write a backup", failure);
+            return CompletableFuture.failedFuture(failure);
+        }
+        saved = content;
+        updateSavedTime(after);
+        changedSinceMs = Long.MAX_VALUE;
+        List<String> old = outdated(after);
+        CompletableFuture<Void> pruned =
+                old.isEmpty() ? completedFuture(null) : context.store().delete(old);
+        return pruned.handleAsync(
+                (done, refusal) -> {
+                    end(after.subList(old.size(), after.size()), "cannot delete old backups", refusal);
+                    return null;
+                },
+                context.loop());
+    }
+
+    private void updateSavedTime(List<String> present) {
+        present.forEach(key -> BackupKeys.parse(key).ifPresent(version -> savedMs = version.timeMs()));
+    }
+
+    /** The first keys, up to the oldest backup that is kept. */
+    private List<String> outdated(List<String> all) {
+        List<String> whole =
+                all.stream().filter(key -> BackupKeys.parse(key).isPresent()).toList();
+        int count = whole.size() <= keptCount ? 0 : all.indexOf(whole.get(whole.size() - keptCount));
+        return List.copyOf(all.subList(0, Math.min(count, ObjectStore.KEYS_MAX)));
+    }
+
+    private void end(List<String> left, String message, Throwable failure) {
+
+        keys = failure == null ? List.copyOf(left) : null;
+        if (failure != null) {
+            warn(message, failure);
+        }
+    }
+
+    public void warn(String message, Throwable failure) {
+        long nowMs = context.loop().clock().nowMs();
+        if (nowMs >= warnAtMs) {
+            warnAtMs = nowMs + WARN_AGAIN_MS;
+            Throwable cause = FutureErrors.unwrap(failure);
+            LOG.warn(
+                    "{} in {}: {}",
+                    message,
+                    directory,
+                    cause instanceof ObjectStoreException ? cause.getMessage() : cause.toString());
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.lograft.broker.remote.backup;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The backups of the schema registry, which the task owner writes. Owned by: the context's loop, but for
+ * {@link #start} and {@link #overdueMs}, which any thread may call.
+ *
+ * <p>A backup sorts by the metadata's index, so that of a former writer is never the newest. But a broker with new
+ * metadata may have an old copy of the registry. So it saves a state only after it has caught up at that index.
+ *
+ * @param <S> an immutable state of the registry. A state that equals the saved one is not saved again
+ */
+public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
+    private static final long TICK_MS = 2_000;
+    private static final int KEPT = 3;
+
+    /** A state with every change that was acknowledged before the metadata had this index. */
+    private record Confirmed<S>(S state, long index) {}
+
+    private final BackupContext context;
+    private final Supplier<Optional<S>> state;
+    private final Supplier<CompletableFuture<?>> catchUp;
+    private final Function<S, SchemasBackup> encoder;
+
+    /** Null while another broker is in charge. */
+    private RotatingBackupWriter series;
+
+    /** Null until it has caught up for this series. */
+    private Confirmed<S> confirmed;
+
+    /**
+     * @param state empty until this broker has read a record of the registry
+     * @param catchUp completes once the state has every change that was acknowledged before the call
+     */
+    public SchemaBackupWriter(
+            BackupContext context,
+            Supplier<Optional<S>> state,
+            Supplier<CompletableFuture<?>> catchUp,
+            Function<S, SchemasBackup> encoder) {
+        this.context = context;
+        this.state = state;
+        this.catchUp = catchUp;
+        this.encoder = encoder;
+    }
+
+    /** Runs until the loop is closed. */
+    public void start() {
+        context.tasks().start(this);
+    }
+
+    /** For how long it has tried to save a change. */
+    public long overdueMs() {
+        return context.tasks().lagMs(this);
+    }
+
+    @Override
+    public CompletableFuture<Void> save() {
+        long index = context.image().get().index();
+        return catchUp.get()
+                .thenComposeAsync(
+                        done -> state.get()
+                                .map(newest -> saveNow(newest, index))
+                                .orElseGet(() -> completedFuture(null)),
+                        context.loop());
+    }
+
+    @Override
+    public void invalidate() {
+        Optional.ofNullable(series).ifPresent(RotatingBackupWriter::invalidate);
+    }
+
+    private CompletableFuture<Void> saveNow(S newest, long index) {
+        if (series == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("this broker saves no schemas yet"));
+        }
+        accept(newest, index);
+        return series.save(
+                List.of(newest),
+                confirmed.index(),
+                context.loop().clock().wallMs(),
+                timeMs -> encoder.apply(newest).encode());
+    }
+
+    /** Two reads may overtake each other, and the later state must not sort before the earlier one. */
+    private void accept(S newest, long index) {
+        confirmed = new Confirmed<>(newest, confirmed == null ? index : Math.max(index, confirmed.index()));
+    }
+
+    @Override
+    public String name() {
+        return "schema_backup";
+    }
+
+    @Override
+    public Schedule schedule() {
+        return Schedule.everyTick(TICK_MS);
+    }
+
+    @Override
+    public boolean isEnabled(ClusterImage image) {
+        return state.get().isPresent() && RotatingBackupWriter.isAllowedIn(image);
+    }
+
+    @Override
+    public void onElected(ClusterImage image) {
+        series = new RotatingBackupWriter(context, BackupKeys.SCHEMAS.prefix(image.clusterId()), KEPT);
+    }
+
+    @Override
+    public void onResigned() {
+        series = null;
+        confirmed = null;
+    }
+
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        if (confirmed != null && state.get().equals(Optional.of(confirmed.state()))) {
+            return offer(confirmed);
+        }
+        RotatingBackupWriter startedFor = series;
+        return catchUp.get()
+                .handleAsync((done, failure) -> caughtUp(startedFor, image.index(), failure), context.loop())
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<RunResult> caughtUp(RotatingBackupWriter startedFor, long index, Throwable failure) {
+        if (failure != null) {
+            startedFor.warn("cannot read the newest schemas for a backup", failure);
+            return completedFuture(RunResult.UNFINISHED);
+        }
+        Optional<S> newest = state.get();
+        if (!startedFor.equals(series) || newest.isEmpty()) {
+            return completedFuture(RunResult.IDLE);
+        }
+        accept(newest.get(), index);
+        return offer(confirmed);
+    }
+
+    private CompletableFuture<RunResult> offer(Confirmed<S> newest) {
+        return series.offer(
+                List.of(newest.state()),
+                newest.index(),
+                timeMs -> encoder.apply(newest.state()).encode());
+    }
+}

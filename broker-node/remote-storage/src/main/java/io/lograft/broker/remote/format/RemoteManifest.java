@@ -1,0 +1,42 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.PartitionId;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Lists a partition's objects in remote storage, with the information needed to recreate its topic. Immutable; each
+ * change is written as a new manifest.
+ *
+ * @param generation that of the pointer which names this manifest, if the quorum commits one
+ * @param tombstonesNeededFrom for a backup: no uploaded record is deleted by a tombstone below this offset
+ * @param entries ascending, without gaps, from the one that holds the start to the end. The last one is no page
+ */
+public record RemoteManifest(
+        PartitionId id,
+        long generation,
+        Topic topic,
+        RemoteExtent extent,
+        long tombstonesNeededFrom,
+        List<RemoteObject> entries) {
+
+    /** The topic when the manifest was written, with its own settings. */
+    public record Topic(String name, int partitionCount, int replicationFactor, SortedMap<String, String> settings) {
+        public Topic {
+            settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
+        }
+    }
+
+    public RemoteManifest {
+        entries = List.copyOf(entries);
+    }
+
+    /** The record for the quorum, once this manifest is stored under a key. */
+    public MetadataRecord.RemoteLogRecord pointer(String key) {
+        return new MetadataRecord.RemoteLogRecord(id, generation, key, extent);
+    }
+}

@@ -1,0 +1,103 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/** Downloads and verifies a partition's manifests, pages, indexes and chunks from remote storage. Thread-safe. */
+public record RemoteObjectDownloader(AsyncObjectStore store) {
+    public CompletableFuture<RemoteManifest> manifest(String key) {
+        return decoded(store.get(key), bytes -> RemoteManifestCodec.decode(key, bytes));
+    }
+
+    public CompletableFuture<List<RemoteObject>> page(RemoteObject page) {
+        return page(page.key());
+    }
+
+    public CompletableFuture<List<RemoteObject>> page(String key) {
+        return decoded(store.get(key), bytes -> RemoteManifestCodec.decodePage(key, bytes));
+    }
+
+    /** The objects of these entries, with each page replaced by those that it lists. One page at a time. */
+    public CompletableFuture<List<RemoteObject>> objects(List<RemoteObject> entries) {
+        List<RemoteObject> objects = new ArrayList<>();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (RemoteObject entry : entries) {
+            done = entry.isPage()
+                    ? done.thenCompose(before -> page(entry)).thenAccept(objects::addAll)
+                    : done.thenRun(() -> objects.add(entry));
+        }
+        return done.thenApply(all -> objects);
+    }
+
+    public CompletableFuture<RemoteObjectIndex> index(RemoteObject object) {
+        return decoded(
+                store.get(object.key(), object.sizeBytes(), object.indexBytes()),
+                bytes -> RemoteObjectIndex.decode(object.key(), bytes));
+    }
+
+    public CompletableFuture<ByteBuffer> chunk(RemoteObject object, RemoteObjectIndex.Chunk chunk) {
+        return decoded(
+                store.get(object.key(), chunk.position(), chunk.sizeBytes()),
+                bytes -> chunk.verified(object.key(), bytes));
+    }
+
+    /** The entry of an object that was found without a manifest. An object does not know when it was uploaded. */
+    public CompletableFuture<RemoteObject> open(ObjectStore.Listed listed, long uploadedMs) {
+        String key = listed.key();
+        long baseOffset = RemoteObjectKeys.parse(key).orElseThrow().number();
+        BiFunction<RemoteObjectTrailer, List<RemoteObjectIndex.Chunk>, RemoteObject> entry =
+                (sizes, chunks) -> new RemoteObject(
+                        key,
+                        baseOffset,
+                        chunks.stream()
+                                .mapToLong(RemoteObjectIndex.Chunk::nextOffset)
+                                .max()
+                                .orElse(-1),
+                        sizes.sizeBytes(),
+                        sizes.indexBytes(),
+                        sizes.producerBytes(),
+                        chunks.stream()
+                                .mapToLong(RemoteObjectIndex.Chunk::maxTimestampMs)
+                                .max()
+                                .orElse(-1),
+                        uploadedMs);
+        long position = Math.max(0, listed.sizeBytes() - RemoteObjectTrailer.SIZE_BYTES);
+        return decoded(
+                        store.get(key, position, RemoteObjectTrailer.SIZE_BYTES),
+                        bytes -> RemoteObjectTrailer.decode(ByteBuffer.wrap(bytes), listed.sizeBytes())
+                                .orElseThrow(() -> ObjectStoreException.damaged(key, "it has no trailer")))
+                .thenCompose(sizes ->
+                        index(entry.apply(sizes, List.of())).thenApply(index -> entry.apply(sizes, index.chunks())));
+    }
+
+    /** Maps a download that fails for a missing or damaged object to an empty result. */
+    public static <T> CompletableFuture<Optional<T>> unlessLost(CompletableFuture<T> download) {
+        return download.thenApply(Optional::of)
+                .exceptionallyCompose(failure -> ObjectStoreException.isLoss(failure)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** The producers at the end of an object. */
+    public CompletableFuture<List<ProducerStates.Entry>> producers(RemoteObject object) {
+        return decoded(
+                store.get(object.key(), object.producersPosition(), object.producerBytes()),
+                bytes -> ProducerSnapshot.decode(bytes)
+                        .orElseThrow(() -> ObjectStoreException.damaged(
+                                object.key(), "the checksum of the producers does not match")));
+    }
+
+    private static <T> CompletableFuture<T> decoded(
+            CompletableFuture<byte[]> bytes, AsyncObjectStore.Decoder<T> decoder) {
+        return bytes.thenCompose(decoder::decodeToFuture);
+    }
+}

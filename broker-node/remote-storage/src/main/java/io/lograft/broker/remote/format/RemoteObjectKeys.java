@@ -1,0 +1,57 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Builds and parses the object keys that a partition's leader writes to remote storage:
+ * {@code CLUSTER/TOPIC-ID/PARTITION/NUMBER-EPOCH-RANDOM.KIND}. The number is the base offset of an object or page, or
+ * the generation of a manifest. A key is never reused for other content.
+ *
+ * @param prefix see {@link #ofPartition}
+ */
+public record RemoteObjectKeys(String prefix, int leaderEpoch) {
+    public static final String OBJECT = ".log";
+    public static final String PAGE = ".page";
+    public static final String MANIFEST = ".manifest";
+
+    private static final Pattern NAME =
+            Pattern.compile("(?:.*/)?0(\\d{19})-(\\d{10})-\\p{XDigit}{16}(\\.log|\\.page|\\.manifest)(\\.part)?");
+
+    /**
+     * The parts of a key's last element.
+     *
+     * @param kind {@link #OBJECT}, {@link #PAGE} or {@link #MANIFEST}
+     * @param isWhole false for the remains of a write to a directory
+     */
+    public record Name(long number, long leaderEpoch, String kind, boolean isWhole) {}
+
+    /** The id of the cluster keeps apart the clusters that share a bucket, so none deletes another's objects. */
+    public static String ofTopic(String clusterId, TopicId topic) {
+        return clusterId + "/" + topic + "/";
+    }
+
+    public static String ofPartition(String clusterId, PartitionId partition) {
+        return ofTopic(clusterId, partition.topic()) + partition.partition() + "/";
+    }
+
+    /** Empty for a key that no leader has written. */
+    public static Optional<Name> parse(String key) {
+        Matcher name = NAME.matcher(key);
+        return name.matches()
+                ? Optional.of(new Name(
+                        Long.parseUnsignedLong(name.group(1)),
+                        Long.parseLong(name.group(2)),
+                        name.group(3),
+                        name.group(4) == null))
+                : Optional.empty();
+    }
+
+    public String key(String kind, long number, long random) {
+        return String.format(Locale.ROOT, "%s%020d-%010d-%016x%s", prefix, number, leaderEpoch, random, kind);
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.TransactionMarker;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Infers from a partition's remote objects whether transactions committed or aborted, when their markers were not
+ * uploaded. A batch is uploaded only after its transaction has ended, so it is committed unless its object lists it as
+ * aborted. An empty batch proves no commit, because compaction empties aborted batches and then drops the abort. Not
+ * thread-safe.
+ */
+public final class RemoteTransactionOutcomeFinder {
+    /** By producer id. */
+    private final Map<Long, ProducerStatus> unknown = new HashMap<>();
+
+    private final List<TransactionMarker> markers = new ArrayList<>();
+
+    /** {@code open}: the producers whose open transactions began below the remote end. */
+    public RemoteTransactionOutcomeFinder(List<ProducerStatus> open) {
+        open.forEach(producer -> unknown.put(producer.producerId(), producer));
+    }
+
+    /** True if the batches below this offset may show an outcome that is not known yet. */
+    public boolean needsBelow(long offset) {
+        return unknown.values().stream().anyMatch(producer -> producer.openOffset() < offset);
+    }
+
+    /** Takes a chunk of the object that has this index. */
+    public void read(RemoteObjectIndex index, ByteBuffer batches) {
+        for (int at = batches.position(); at < batches.limit(); ) {
+            BatchHeader batch = BatchHeader.read(batches, at);
+            at += batch.sizeBytes();
+            ProducerStatus producer = unknown.get(batch.producerId());
+            if (producer == null || batch.isControl() || batch.baseOffset() < producer.openOffset()) {
+                continue;
+            }
+            if (index.aborted().stream().anyMatch(aborted -> aborted.covers(batch))) {
+                found(producer, Outcome.ABORT);
+            } else if (batch.recordCount() > 0) {
+                found(producer, Outcome.COMMIT);
+            }
+        }
+    }
+
+    /**
+     * Records an outcome. The marker repeats the producer's last number, so that it hides no marker still pending at a
+     * coordinator.
+     */
+    private void found(ProducerStatus producer, Outcome outcome) {
+        unknown.remove(producer.producerId());
+        markers.add(new TransactionMarker(
+                producer.producerId(), producer.epoch(), outcome, Math.max(producer.markerNumber(), 0)));
+    }
+
+    /** The markers of the transactions whose outcomes were found. The others have no records in what was read. */
+    public List<TransactionMarker> markers() {
+        return List.copyOf(markers);
+    }
+}

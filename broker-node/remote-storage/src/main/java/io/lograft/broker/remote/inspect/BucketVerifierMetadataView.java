@@ -1,0 +1,50 @@
+package io.lograft.broker.remote.inspect;
+
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * Supplies the up-to-date cluster metadata that the {@link BucketVerifier} compares the bucket with. Blocking;
+ * thread-safe.
+ *
+ * @param barrier completes once this broker's image has every change that was committed before the call
+ */
+public record BucketVerifierMetadataView(Supplier<ClusterImage> image, Supplier<CompletableFuture<?>> barrier) {
+    /**
+     * Returns an image that the controller has confirmed as current. An older one would reference objects that have
+     * expired since.
+     */
+    ClusterImage confirmed() throws ObjectStoreException {
+        try {
+            barrier.get().join();
+            return image.get();
+        } catch (CompletionException unconfirmed) {
+            throw new ObjectStoreException(
+                    ObjectStoreException.Kind.UNAVAILABLE,
+                    "no controller confirms which objects the store should have",
+                    unconfirmed);
+        }
+    }
+
+    /** Empty unless the topic exists, or is deleted and can be restored. */
+    static Optional<String> name(ClusterImage image, TopicId topic) {
+        return image.topic(topic)
+                .map(TopicImage::name)
+                .or(() -> Optional.ofNullable(image.remote().deletedTopics().get(topic))
+                        .filter(deleted -> !deleted.isPurging())
+                        .map(deleted -> deleted.topic().name() + " (deleted)"));
+    }
+
+    /** Empty unless the store should have a manifest of the partition. */
+    static Optional<RemoteLogRecord> pointer(ClusterImage image, PartitionId id) {
+        return name(image, id.topic()).map(known -> image.remote().log(id)).filter(RemoteLogRecord::hasManifest);
+    }
+}

@@ -1,0 +1,141 @@
+package io.lograft.broker.remote.inspect;
+
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lists the objects of a cluster's topics in remote storage, and finds those that no manifest references. Keys arrive
+ * in partition and offset order, so it holds only one listing, one manifest and one page in memory. Blocking; not
+ * thread-safe.
+ */
+final class OrphanedObjectScanner {
+    /** Other keys of the cluster, such as its backups of metadata, belong to no topic. */
+    private static final Pattern OF_PARTITION = Pattern.compile("[^/]+/(\\p{XDigit}{32})/([0-9]{1,9})/.*");
+
+    private interface Download {
+        List<RemoteObject> entries() throws ObjectStoreException;
+    }
+
+    /** The entries of the manifest or page that was needed last. */
+    private static final class LastList {
+        private String key = "";
+        private Optional<List<RemoteObject>> entries = Optional.empty();
+
+        /** Empty if it is missing or damaged. It has just been replaced then, or was reported with its partition. */
+        Optional<List<RemoteObject>> of(String wanted, Download download) throws ObjectStoreException {
+            if (!key.equals(wanted)) {
+                key = wanted;
+                try {
+                    entries = Optional.of(download.entries());
+                } catch (ObjectStoreException failure) {
+                    if (failure.kind() == ObjectStoreException.Kind.UNAVAILABLE) {
+                        throw failure;
+                    }
+                    entries = Optional.empty();
+                }
+            }
+            return entries;
+        }
+    }
+
+    private final BucketVerificationStep step;
+    private final RemoteObjectDownloader downloader;
+    private final LastList manifest = new LastList();
+    private final LastList page = new LastList();
+
+    OrphanedObjectScanner(BucketVerificationStep step) {
+        this.step = step;
+        this.downloader = new RemoteObjectDownloader(step.store());
+    }
+
+    /** Returns the key after which to continue; empty at the end. */
+    Optional<String> run(String prefix, String afterKey) throws ObjectStoreException {
+        String last = afterKey;
+        while (!step.isOver()) {
+            // A topic may be purged or created during the listing, and is then in only one of the two images.
+            ClusterImage before = step.metadata().image().get();
+            List<ObjectStore.Listed> listing =
+                    BlockingStoreCalls.await(step.store().list(prefix, last));
+            if (listing.isEmpty()) {
+                return Optional.empty();
+            }
+            ClusterImage after = step.metadata().confirmed();
+            for (int at = 0; at < listing.size() && (at == 0 || !step.isOver()); at++) {
+                classify(listing.get(at), before, after);
+                last = listing.get(at).key();
+                step.advanced();
+            }
+            // A short listing has reached the newest keys. Asking for more of them would follow a busy leader for ever.
+            if (listing.size() < ObjectStore.KEYS_MAX
+                    && last.equals(listing.getLast().key())) {
+                String folderEnd = last.substring(0, last.lastIndexOf('/') + 1) + "~";
+                last = folderEnd.compareTo(last) > 0 ? folderEnd : last;
+            }
+        }
+        return Optional.of(last);
+    }
+
+    private void classify(ObjectStore.Listed listed, ClusterImage before, ClusterImage after)
+            throws ObjectStoreException {
+        Matcher place = OF_PARTITION.matcher(listed.key());
+        if (!place.matches()) {
+            return;
+        }
+        PartitionId id = new PartitionId(TopicId.parse(place.group(1)), Integer.parseInt(place.group(2)));
+        Optional<String> name = BucketVerifierMetadataView.name(after, id.topic());
+        if (name.isPresent() ? isOrphan(listed.key(), id, after) : !knows(before, id) && !knows(after, id)) {
+            step.foundOrphan(id.topic(), name.orElse(""), listed);
+        }
+    }
+
+    private static boolean knows(ClusterImage image, PartitionId id) {
+        return image.topic(id.topic()).isPresent()
+                || image.remote().deletedTopics().containsKey(id.topic());
+    }
+
+    private boolean isOrphan(String key, PartitionId id, ClusterImage image) throws ObjectStoreException {
+        RemoteLogRecord pointer = image.remote().log(id);
+        Optional<RemoteObjectKeys.Name> name = RemoteObjectKeys.parse(key);
+        if (name.isEmpty()) {
+            return true;
+        }
+        if (key.equals(pointer.manifestKey()) || isInUse(name.get(), pointer, image)) {
+            return false;
+        }
+        return !pointer.hasManifest() || !mayBeReferenced(key, name.get().number(), pointer);
+    }
+
+    /** The present leader is about to commit it, or has just replaced it with a newer manifest. */
+    private static boolean isInUse(RemoteObjectKeys.Name name, RemoteLogRecord pointer, ClusterImage image) {
+        boolean isOfPresentLeader = image.hostedPartition(pointer.id())
+                .filter(partition -> name.leaderEpoch() >= partition.leaderEpoch())
+                .isPresent();
+        return isOfPresentLeader
+                && (!name.kind().equals(RemoteObjectKeys.OBJECT)
+                        || name.number() >= pointer.extent().endOffset());
+    }
+
+    private boolean mayBeReferenced(String key, long baseOffset, RemoteLogRecord pointer) throws ObjectStoreException {
+        Optional<List<RemoteObject>> entries = manifest.of(
+                pointer.manifestKey(),
+                () -> BlockingStoreCalls.await(downloader.manifest(pointer.manifestKey()))
+                        .entries());
+        Optional<RemoteObject> holder = entries.flatMap(all -> RemoteObject.holding(all, baseOffset));
+        if (holder.filter(entry -> entry.isPage() && !entry.key().equals(key)).isPresent()) {
+            entries = page.of(holder.get().key(), () -> BlockingStoreCalls.await(downloader.page(holder.get())));
+        }
+        return entries.map(all -> all.stream().anyMatch(entry -> entry.key().equals(key)))
+                .orElse(true);
+    }
+}

@@ -1,0 +1,113 @@
+package io.lograft.broker.remote.legacy;
+
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.format.RemoteFileEnvelope;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The offset history that a legacy backup keeps for a stage: a group that writes transactional output, or a queue that
+ * writes dead letters. That output may be uploaded long after the offsets are saved. So a restore uses the newest
+ * checkpoint whose output has reached the store.
+ *
+ * @param checkpoints the oldest first
+ */
+public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs, List<Checkpoint> checkpoints) {
+    /**
+     * Offsets, and where the outputs ended shortly after they were committed.
+     *
+     * @param ends without the partitions that were empty
+     * @param leaderEpochs of the partitions of the offsets and the ends, at that time
+     */
+    public record Checkpoint(
+            List<BackedUpGroupOffset> offsets,
+            SortedMap<PartitionId, Long> ends,
+            SortedMap<PartitionId, Integer> leaderEpochs) {
+        /** The checkpoint of a stage that has not read or written anything. */
+        public static final Checkpoint START =
+                new Checkpoint(List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
+
+        /** True if these topics have uploaded all that was written to them for the records below the offsets. */
+        public boolean isCovered(Predicate<TopicId> topics, SurvivingEpochEndOffsets uploaded) {
+            return ends.entrySet().stream()
+                    .filter(end -> topics.test(end.getKey().topic()))
+                    .allMatch(end -> endOf(end.getKey(), uploaded) >= end.getValue());
+        }
+
+        private long endOf(PartitionId partition, SurvivingEpochEndOffsets kept) {
+            return kept.of(partition, leaderEpochs.getOrDefault(partition, Integer.MAX_VALUE));
+        }
+    }
+
+    /** The newest checkpoint for which these topics have uploaded everything. */
+    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, SurvivingEpochEndOffsets uploaded) {
+        return checkpoints.reversed().stream()
+                .filter(checkpoint -> checkpoint.isCovered(topics, uploaded))
+                .findFirst();
+    }
+
+    /**
+     * Takes these offsets back to a checkpoint. A partition that it lacks was not read yet, and gets the offset 0. If the
+     * group was reset further back afterwards, that offset counts. A queue's redrives go back too, so no record is left
+     * both finished and without its letter.
+     *
+     * @param inputs no offset passes the records that were written after a restore of its partition
+     */
+    public List<BackedUpGroupOffset> rewindTo(
+            Checkpoint checkpoint, List<BackedUpGroupOffset> offsets, SurvivingEpochEndOffsets inputs) {
+        Set<PartitionId> read =
+                checkpoint.offsets.stream().map(BackedUpGroupOffset::partition).collect(Collectors.toSet());
+        Map<PartitionId, BackedUpGroupOffset> lowest = new LinkedHashMap<>();
+        for (BackedUpGroupOffset offset : offsets) {
+            PartitionId id = offset.partition();
+            if (read.contains(id)) {
+                lowest.put(id, offset);
+            } else if (offset.isStart()) {
+                lowest.put(id, new BackedUpGroupOffset(group, id, 0, ""));
+            }
+        }
+        for (Checkpoint since : checkpoints.subList(checkpoints.lastIndexOf(checkpoint), checkpoints.size())) {
+            for (BackedUpGroupOffset saved : since.offsets) {
+                BackedUpGroupOffset then = saved.upTo(since.endOf(saved.partition(), inputs));
+                lowest.computeIfPresent(then.partition(), (id, now) -> then.offset() < now.offset() ? then : now);
+            }
+        }
+        return List.copyOf(lowest.values());
+    }
+
+    void write(DataOutputStream whole) throws IOException {
+        RemoteFileEnvelope.writeText(whole, group);
+        RemoteFileEnvelope.writeList(whole, outputs, (topic, out) -> out.write(topic.toBytes()));
+        RemoteFileEnvelope.writeList(whole, checkpoints, (checkpoint, out) -> {
+            RemoteFileEnvelope.writeList(out, checkpoint.offsets, BackedUpGroupOffset::write);
+            RemoteFileEnvelope.writeEnds(out, checkpoint.ends);
+            OffsetsBackup.writeEpochs(out, checkpoint.leaderEpochs);
+        });
+    }
+
+    static BackedUpGroupCheckpoints read(DataInputStream whole) throws IOException {
+        return new BackedUpGroupCheckpoints(
+                RemoteFileEnvelope.readText(whole),
+                new TreeSet<>(RemoteFileEnvelope.readList(whole, in -> new TopicId(in.readLong(), in.readLong()))),
+                RemoteFileEnvelope.readList(
+                        whole,
+                        in -> new Checkpoint(
+                                RemoteFileEnvelope.readList(in, BackedUpGroupOffset::read),
+                                RemoteFileEnvelope.readEnds(in),
+                                OffsetsBackup.readEpochs(in))));
+    }
+}

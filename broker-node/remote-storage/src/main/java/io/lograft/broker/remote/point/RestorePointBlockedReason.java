@@ -1,0 +1,29 @@
+package io.lograft.broker.remote.point;
+
+/**
+ * The reason why the next restore point cannot be completed yet.
+ *
+ * @param text a clause for operators, which names the partitions
+ */
+public record RestorePointBlockedReason(Cause cause, String text) {
+    /** The label of the metric, and so of the alert. */
+    public enum Cause {
+        CONTROLLER,
+        COORDINATOR,
+        LEADER,
+        TRANSACTION,
+        UPLOAD,
+        SCHEMAS,
+        STORE,
+        RESTORE
+    }
+
+    public static final RestorePointBlockedReason CONTROLLER =
+            new RestorePointBlockedReason(Cause.CONTROLLER, "no controller answers");
+    public static final RestorePointBlockedReason SCHEMAS =
+            new RestorePointBlockedReason(Cause.SCHEMAS, "the schemas are not saved yet");
+    public static final RestorePointBlockedReason STORE =
+            new RestorePointBlockedReason(Cause.STORE, "remote storage has not taken the backup yet");
+    public static final RestorePointBlockedReason RESTORE =
+            new RestorePointBlockedReason(Cause.RESTORE, "the restore of this cluster is not complete");
+}

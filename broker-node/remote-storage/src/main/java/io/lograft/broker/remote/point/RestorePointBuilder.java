@@ -1,0 +1,267 @@
+package io.lograft.broker.remote.point;
+
+import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.point.RestorePointBlockedReason.Cause;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.Amount;
+import io.lograft.model.BrokerId;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Builds one restore point: reads the committed offsets, then the high watermarks, and waits until those are uploaded.
+ * A client commits only after its output is acknowledged, so that output lies below the high watermarks, and no
+ * restored offset skips input. Pure.
+ *
+ * <p>A response never becomes invalid with age, so a step repeats only the missing queries. Nothing is persisted: if
+ * the broker dies, the previous point still holds, and another broker starts a new one.
+ */
+public final class RestorePointBuilder {
+    /** The steps, in order. Each begins when the previous one has all its responses. */
+    public enum Step {
+        NEW,
+        /** The offsets of groups, and the positions of redrives. */
+        POSITIONS,
+        /** A redrive's output is the records that it has opened, so the starts of the queues come after its position. */
+        STARTS,
+        ENDS,
+        UPLOADS,
+        COMPLETE
+    }
+
+    /** A query to a partition's leader, which also requests the upload of the records below {@code uploadBelow}. */
+    public record PartitionQuery(PartitionId partition, int leaderEpoch, long uploadBelow) {}
+
+    /** A transaction that has sent offsets to a group, whose coordinator does not know its outcome yet. */
+    public record PendingTransaction(long producerId, int number) {}
+
+    /** A coordinator's partition has only positions and pending transactions, and any other only the three offsets. */
+    public record PartitionResponse(
+            PartitionId partition,
+            List<BackedUpGroupOffset> positions,
+            Set<PendingTransaction> pending,
+            long startOffset,
+            long stableOffset,
+            long highWatermark) {}
+
+    private static final Comparator<BackedUpGroupOffset> ORDER = Comparator.comparing(BackedUpGroupOffset::group)
+            .thenComparing(BackedUpGroupOffset::partition)
+            .thenComparing(BackedUpGroupOffset::isStart);
+
+    /** A queue may have two starts in a recreated topic, of which the lower is safe. */
+    private final SortedMap<BackedUpGroupOffset, BackedUpGroupOffset> queues = new TreeMap<>(ORDER);
+
+    private final SortedSet<BackedUpGroupOffset> groups = new TreeSet<>(ORDER);
+    private final SortedMap<PartitionId, Long> ends = new TreeMap<>();
+    /** For each group coordinator, the transactions that were pending in its first response and in every one since. */
+    private final Map<PartitionId, Set<PendingTransaction>> pending = new HashMap<>();
+
+    /** The partitions that the step waits for. */
+    private final SortedMap<PartitionId, Cause> open = new TreeMap<>();
+
+    private Step step = Step.NEW;
+    private ClusterImage image = ClusterImage.empty();
+
+    /**
+     * Advances as far as possible. {@code confirmed} must have every change from before the last responses, so that no
+     * new topic or leader is missed.
+     */
+    public Step advance(ClusterImage confirmed) {
+        image = confirmed;
+        open.keySet().removeIf(this::isSettled);
+        while (open.isEmpty() && step != Step.COMPLETE) {
+            step = next();
+            open.keySet().removeIf(this::isSettled);
+        }
+        return step;
+    }
+
+    private Step next() {
+        return switch (step) {
+            case NEW -> {
+                await(InternalTopic.OFFSETS);
+                await(InternalTopic.QUEUES);
+                yield Step.POSITIONS;
+            }
+            case POSITIONS -> {
+                await(InternalTopic.QUEUES);
+                yield Step.STARTS;
+            }
+            case STARTS -> {
+                // A sealed topic may be restored, so the point waits until it has uploaded its tail and is gone.
+                image.hostedTopics().forEach(topic -> await(topic, Cause.LEADER));
+                yield Step.ENDS;
+            }
+            case ENDS -> {
+                ends.keySet().forEach(id -> open.put(id, Cause.UPLOAD));
+                yield Step.UPLOADS;
+            }
+            case UPLOADS, COMPLETE -> {
+                ends.entrySet().removeIf(end -> end.getValue() == 0 || !isUploaded(end.getKey()));
+                yield Step.COMPLETE;
+            }
+        };
+    }
+
+    private void await(InternalTopic coordinators) {
+        image.topic(coordinators.topicName()).ifPresent(topic -> await(topic, Cause.COORDINATOR));
+    }
+
+    private void await(TopicImage topic, Cause cause) {
+        topic.partitions().forEach(one -> open.put(new PartitionId(topic.id(), one.partition()), cause));
+    }
+
+    private boolean isSettled(PartitionId id) {
+        return switch (step) {
+            case ENDS -> !uploads(id);
+            case UPLOADS -> !uploads(id) || isUploaded(id);
+            case NEW, POSITIONS, STARTS, COMPLETE -> false;
+        };
+    }
+
+    private boolean uploads(PartitionId id) {
+        return image.hostedTopic(id.topic())
+                .filter(RestorePointBuilder::uploads)
+                .isPresent();
+    }
+
+    /** True if a restore point has the topic's records. */
+    public static boolean uploads(TopicImage topic) {
+        return TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY;
+    }
+
+    private boolean isUploaded(PartitionId id) {
+        return image.remote().log(id).extent().endOffset() >= ends.get(id);
+    }
+
+    /** Returns the outstanding queries, by the broker to send them to. */
+    public SortedMap<BrokerId, List<PartitionQuery>> queries() {
+        SortedMap<BrokerId, List<PartitionQuery>> queries = new TreeMap<>();
+        for (PartitionId id : open.keySet()) {
+            led(id).ifPresent(partition -> queries.computeIfAbsent(
+                            new BrokerId(partition.leader()), first -> new ArrayList<>())
+                    .add(new PartitionQuery(id, partition.leaderEpoch(), ends.getOrDefault(id, 0L))));
+        }
+        return queries;
+    }
+
+    private Optional<PartitionImage> led(PartitionId id) {
+        return image.partition(id).filter(PartitionImage::hasLeader);
+    }
+
+    /** Applies a response to the last queries. */
+    public void onResponse(PartitionResponse response) {
+        PartitionId id = response.partition();
+        open.remove(id);
+        if (step == Step.ENDS || step == Step.UPLOADS) {
+            // No upload can bring the records that an unclean election or retention has deleted meanwhile.
+            long end = Math.min(ends.getOrDefault(id, Long.MAX_VALUE), response.highWatermark());
+            ends.put(id, end > response.startOffset() ? end : 0);
+            if (step == Step.UPLOADS) {
+                open.put(id, response.stableOffset() < end ? Cause.TRANSACTION : Cause.UPLOAD);
+            }
+        } else if (image.topic(id.topic())
+                .flatMap(TopicImage::internalTopic)
+                .equals(Optional.of(InternalTopic.OFFSETS))) {
+            takeGroups(response);
+        } else {
+            response.positions().stream()
+                    .filter(position -> position.isStart() == (step == Step.STARTS))
+                    .forEach(position -> queues.merge(position, position, (one, other) -> one.upTo(other.offset())));
+        }
+    }
+
+    /**
+     * A producer hears of its commit before the group does, so a pending offset may be acknowledged already. Later
+     * transactions are not waited for, or a busy group would hold the point up for ever.
+     */
+    private void takeGroups(PartitionResponse response) {
+        Set<PendingTransaction> awaited =
+                pending.computeIfAbsent(response.partition(), first -> new HashSet<>(response.pending()));
+        awaited.retainAll(response.pending());
+        if (awaited.isEmpty()) {
+            groups.addAll(response.positions());
+        } else {
+            open.put(response.partition(), Cause.TRANSACTION);
+        }
+    }
+
+    /** Returns what the current step waits for, or empty if it can advance. */
+    public Optional<RestorePointBlockedReason> blockedReason() {
+        SortedMap<Cause, List<String>> names = new TreeMap<>();
+        open.forEach((id, cause) -> names.computeIfAbsent(causeAt(id, cause), first -> new ArrayList<>())
+                .add(image.nameOf(id)));
+        return Optional.ofNullable(names.firstEntry()).map(first -> {
+            String description = switch (first.getKey()) {
+                case COORDINATOR -> "no coordinator answers for ";
+                case LEADER -> "no leader answers for ";
+                case TRANSACTION -> "a transaction is open in ";
+                default -> "records are not uploaded yet in ";
+            };
+            return new RestorePointBlockedReason(first.getKey(), description + Amount.some(first.getValue()));
+        });
+    }
+
+    private Cause causeAt(PartitionId id, Cause answered) {
+        if (led(id).isPresent()) {
+            return answered;
+        }
+        boolean isSealedAndLed =
+                image.hostedPartition(id).filter(PartitionImage::hasLeader).isPresent();
+        return isSealedAndLed ? Cause.UPLOAD : Cause.LEADER;
+    }
+
+    /**
+     * Decides whether to request the missing uploads, or to drop this attempt. A point causes no more uploads than a
+     * partition's upload interval does, unless that is longer than the default, or a new reader has no saved position
+     * yet.
+     *
+     * @param ageMs how old the former point would be at the next attempt
+     */
+    public boolean isWorthUploads(RestorePoint former, long ageMs) {
+        long intervalMs = open.keySet().stream()
+                .flatMap(id -> image.topic(id.topic()).stream())
+                .mapToLong(topic -> TierConfig.of(topic.configs()).uploadIntervalMs())
+                .max()
+                .orElse(0);
+        SortedSet<BackedUpGroupOffset> known = new TreeSet<>(ORDER);
+        known.addAll(former.groups());
+        known.addAll(former.queues());
+        return ageMs >= Math.min(intervalMs, TierConfig.DEFAULTS.uploadIntervalMs())
+                || !known.containsAll(groups)
+                || !known.containsAll(queues.keySet());
+    }
+
+    public RestorePoint build() {
+        Check.that(step == Step.COMPLETE, "a restore point is not complete");
+        return new RestorePoint(withinEnds(groups), withinEnds(queues.values()), ends);
+    }
+
+    /**
+     * Caps the positions at the end offsets. After an unclean election, a position beyond the end would skip the
+     * records that are uploaded next.
+     */
+    private List<BackedUpGroupOffset> withinEnds(Collection<BackedUpGroupOffset> positions) {
+        return positions.stream()
+                .map(position -> position.upTo(ends.getOrDefault(position.partition(), Long.MAX_VALUE)))
+                .toList();
+    }
+}

@@ -1,0 +1,123 @@
+package io.lograft.broker.remote.read;
+
+import io.lograft.broker.log.state.RemoteOffsetRange;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectIndex;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.model.PartitionId;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A size-limited LRU cache of manifests, pages and object indexes from remote storage. It locates the chunk that holds
+ * an offset. Thread-safe.
+ */
+final class RemoteIndexCache {
+    private static final int ENTRY_BYTES = 256;
+
+    private record CacheEntry(Object value, long sizeBytes) {}
+
+    private final RemoteObjectDownloader downloader;
+    private final long bytesMax;
+
+    /** Pages and indexes by their keys, and one manifest by each partition's id; the least recently used first. */
+    private final Map<Object, CacheEntry> kept = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long usedBytes;
+
+    /** A manifest with its key. */
+    private record CachedManifest(String key, RemoteManifest manifest) {}
+
+    private record Page(List<RemoteObject> objects) {}
+
+    RemoteIndexCache(RemoteObjectDownloader downloader, long bytesMax) {
+        this.downloader = downloader;
+        this.bytesMax = bytesMax;
+    }
+
+    synchronized long usedBytes() {
+        return usedBytes;
+    }
+
+    CompletableFuture<RemoteManifest> manifest(PartitionId partition, RemoteOffsetRange span) {
+        return find(partition, CachedManifest.class)
+                .filter(known -> known.key().equals(span.manifestKey()))
+                .map(known -> CompletableFuture.completedFuture(known.manifest()))
+                .orElseGet(() -> downloader.manifest(span.manifestKey()).thenApply(manifest -> {
+                    keep(
+                            partition,
+                            new CachedManifest(span.manifestKey(), manifest),
+                            (manifest.entries().size() + 4L) * ENTRY_BYTES);
+                    return manifest;
+                }));
+    }
+
+    /** The manifest that was loaded last, which may be out of date. */
+    Optional<RemoteManifest> lastManifest(PartitionId partition) {
+        return find(partition, CachedManifest.class).map(CachedManifest::manifest);
+    }
+
+    /** The objects of a page, if it is loaded. */
+    Optional<List<RemoteObject>> loadedPage(RemoteObject page) {
+        return find(page.key(), Page.class).map(Page::objects);
+    }
+
+    /** The objects that an entry stands for. */
+    CompletableFuture<List<RemoteObject>> objects(RemoteObject entry) {
+        if (!entry.isPage()) {
+            return CompletableFuture.completedFuture(List.of(entry));
+        }
+        return loadedPage(entry)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> downloader.page(entry).thenApply(objects -> {
+                    keep(entry.key(), new Page(objects), (long) objects.size() * ENTRY_BYTES);
+                    return objects;
+                }));
+    }
+
+    CompletableFuture<RemoteObjectIndex> index(RemoteObject object) {
+        return find(object.key(), RemoteObjectIndex.class)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> downloader.index(object).thenApply(index -> {
+                    keep(object.key(), index, ENTRY_BYTES + 2L * object.indexBytes());
+                    return index;
+                }));
+    }
+
+    /** Locates the chunk that holds an offset of the remote range. */
+    CompletableFuture<RemoteChunkCache.Location> locate(PartitionId partition, RemoteOffsetRange span, long offset) {
+        return manifest(partition, span)
+                .thenCompose(manifest -> holding(manifest.entries(), offset, span))
+                .thenCompose(this::objects)
+                .thenCompose(objects -> holding(objects, offset, span))
+                .thenCompose(object -> index(object)
+                        .thenApply(index -> new RemoteChunkCache.Location(object, index, index.chunkOf(offset))));
+    }
+
+    private static CompletableFuture<RemoteObject> holding(
+            List<RemoteObject> entries, long offset, RemoteOffsetRange span) {
+        return RemoteObject.holding(entries, offset)
+                .filter(entry -> entry.baseOffset() <= offset)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        ObjectStoreException.damaged(span.manifestKey(), "it lists no object with offset " + offset)));
+    }
+
+    private synchronized <T> Optional<T> find(Object key, Class<T> type) {
+        return Optional.ofNullable(kept.get(key)).map(CacheEntry::value).map(type::cast);
+    }
+
+    private synchronized void keep(Object key, Object value, long sizeBytes) {
+        CacheEntry former = kept.put(key, new CacheEntry(value, sizeBytes));
+        usedBytes += sizeBytes - (former == null ? 0 : former.sizeBytes());
+        for (Iterator<CacheEntry> oldest = kept.values().iterator(); usedBytes > bytesMax; oldest.remove()) {
+            usedBytes -= oldest.next().sizeBytes();
+        }
+    }
+}

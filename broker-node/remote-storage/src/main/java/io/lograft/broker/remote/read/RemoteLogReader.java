@@ -1,0 +1,292 @@
+package io.lograft.broker.remote.read;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.CommittedRead;
+import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.state.RemoteOffsetRange;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.offset.RemoteTimestampLookup;
+import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.model.FutureErrors;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchRewriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a tiered partition for consumers: local batches at once, and older ones after downloading them from remote
+ * storage. Thread-safe.
+ */
+public final class RemoteLogReader implements FetchBatchSource {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteLogReader.class);
+    private static final long TICK_MS = 250;
+    private static final long WARN_AGAIN_MS = 10_000;
+
+    private final RemoteObjectDownloader downloader;
+    private final RemoteTransferRateLimiter rateLimiter;
+    private final EventLoop loop;
+    private final RemoteIndexCache catalog;
+    private final RemoteChunkCache chunks;
+    private final RemoteBatchPositionCache outlines;
+    private final RemoteChunkCache pieces;
+    private final RemoteTimestampSearch search;
+
+    /** A view of the same caches for random-access readers. In that view it refers to itself. */
+    private final RemoteLogReader scattered;
+
+    /** Owned by the loop. */
+    private long warnAtMs = Long.MIN_VALUE;
+
+    /** Creates a reader. The rate limiter throttles downloads of records. The loop runs timers, and logs failures. */
+    public RemoteLogReader(
+            AsyncObjectStore store, long cacheBytes, RemoteTransferRateLimiter rateLimiter, EventLoop loop) {
+        this.downloader = new RemoteObjectDownloader(store);
+        this.rateLimiter = rateLimiter;
+        this.loop = loop;
+        this.catalog = new RemoteIndexCache(downloader, cacheBytes / 8);
+        this.outlines = new RemoteBatchPositionCache(cacheBytes / 16);
+        this.pieces = new RemoteChunkCache(cacheBytes / 16, RemoteBatchPositionCache.PIECE_BYTES, loop.clock()::nowMs);
+        this.chunks = new RemoteChunkCache(cacheBytes - cacheBytes / 4, loop.clock()::nowMs);
+        this.search = new RemoteTimestampSearch(downloader, catalog, loop.clock()::nowMs);
+        this.scattered = new RemoteLogReader(this);
+        loop.scheduleEvery(TICK_MS, () -> {
+            chunks.tick();
+            pieces.tick();
+        });
+    }
+
+    private RemoteLogReader(RemoteLogReader sequential) {
+        this.downloader = sequential.downloader;
+        this.rateLimiter = sequential.rateLimiter;
+        this.loop = sequential.loop;
+        this.catalog = sequential.catalog;
+        this.outlines = sequential.outlines;
+        this.pieces = sequential.pieces;
+        this.chunks = sequential.chunks;
+        this.search = sequential.search;
+        this.scattered = this;
+    }
+
+    @Override
+    public FetchBatchSource scattered() {
+        return scattered;
+    }
+
+    private boolean isScattered() {
+        return equals(scattered);
+    }
+
+    public RemoteTimestampLookup times() {
+        return search;
+    }
+
+    public long cachedBytes() {
+        return catalog.usedBytes() + chunks.usedBytes() + outlines.usedBytes() + pieces.usedBytes();
+    }
+
+    @Override
+    public Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+        if (offset >= partition.log().logStartOffset()) {
+            return Optional.empty();
+        }
+        RemoteOffsetRange span = partition.log().remote();
+        RemoteChunkCache.Position position = positionOf(partition, offset);
+        if (offset < span.startOffset()
+                || offset >= span.endOffset()
+                || (isScattered() && pieces.find(position).isPresent())
+                || chunks.find(position).isPresent()) {
+            return Optional.empty();
+        }
+        Optional<RemoteChunkCache.Location> piece = isScattered() ? outlines.find(position) : Optional.empty();
+        CompletableFuture<Void> downloaded = piece.isPresent()
+                ? pieces.request(position, new PieceOrigin(new PartitionOrigin(partition), piece.get()))
+                : chunks.request(position, new PartitionOrigin(partition));
+        return Optional.of(downloaded
+                // If the object has expired meanwhile, the reader finds its offset out of range.
+                .exceptionallyCompose(failure -> offset < partition.log().firstOffset()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(failure)));
+    }
+
+    @Override
+    public LogReadResult read(
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            throws IOException {
+        LogReadResult local = partition.log().read(offset, limit, endOffsetExclusive, memory);
+        return isLocal(partition, offset, local)
+                ? local
+                : readOlder(partition, offset, limit, endOffsetExclusive).read();
+    }
+
+    @Override
+    public CommittedRead readCommitted(
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            throws IOException {
+        CommittedRead local = partition.log().readCommitted(offset, limit, endOffsetExclusive, memory);
+        return isLocal(partition, offset, local.read())
+                ? local
+                : readOlder(partition, offset, limit, endOffsetExclusive);
+    }
+
+    @Override
+    public boolean isLoss(Throwable failure) {
+        return ObjectStoreException.isLoss(failure);
+    }
+
+    @Override
+    public void leave(PartitionRuntime partition, long offset) {
+        if (offset < partition.log().logStartOffset()) {
+            chunks.leave(positionOf(partition, offset));
+        }
+    }
+
+    /** The local start follows a committed start only after a moment. */
+    private static boolean isLocal(PartitionRuntime partition, long offset, LogReadResult read) {
+        return read instanceof LogReadResult.OutOfRange outside
+                ? offset >= outside.logStartOffset()
+                : offset >= partition.log().remote().startOffset();
+    }
+
+    private CommittedRead readOlder(PartitionRuntime partition, long offset, ReadLimit limit, long end) {
+        PartitionLog log = partition.log();
+        long localStart = log.logStartOffset();
+        RemoteOffsetRange span = log.remote();
+        if (offset < span.firstOffset(localStart)) {
+            return new CommittedRead(
+                    new LogReadResult.OutOfRange(span.firstOffset(localStart), log.logEndOffset()), List.of());
+        }
+        if (offset >= span.endOffset() && offset < localStart) {
+            // The log has lost records before they were uploaded.
+            long next = Math.min(localStart, offset + Integer.MAX_VALUE);
+            ByteBuffer filler = BatchRewriter.filler(offset, next - 1, Math.max(0, span.epochAt(offset)));
+            return new CommittedRead(new LogReadResult.Batches(List.of(filler), next, filler.remaining()), List.of());
+        }
+        Optional<RemoteChunkCache.Loaded> piece =
+                isScattered() ? pieces.find(positionOf(partition, offset)) : Optional.empty();
+        if (piece.isPresent()) {
+            pieces.leave(positionOf(partition, offset));
+            return new CommittedRead(
+                    slice(piece.get().batches(), offset, limit, end),
+                    piece.get().aborted());
+        }
+        Optional<RemoteChunkCache.Loaded> chunk = chunks.find(positionOf(partition, offset));
+        if (chunk.isEmpty()) {
+            // The offset has left the disk since the reader prepared it.
+            partition.wakeWatchers();
+            return new CommittedRead(new LogReadResult.Batches(List.of(), offset, 0), List.of());
+        }
+        LogReadResult.Batches batches = slice(chunk.get().batches(), offset, limit, end);
+        if (batches.nextOffset() == chunk.get().nextOffset() || batches.nextOffset() >= localStart) {
+            chunks.consumed(chunk.get(), new PartitionOrigin(partition), Math.min(localStart, span.endOffset()));
+        }
+        return new CommittedRead(batches, chunk.get().aborted());
+    }
+
+    /** Whole batches from the one that holds the offset, by the rules of a local read. */
+    private static LogReadResult.Batches slice(ByteBuffer chunk, long offset, ReadLimit limit, long end) {
+        int from = 0;
+        int to = 0;
+        long next = offset;
+        while (to < chunk.limit()) {
+            BatchHeader batch = BatchHeader.read(chunk, to);
+            int room = to == from ? limit.firstBatchBytesMax() : limit.bytesMax() - (to - from);
+            if (batch.nextOffset() <= offset) {
+                from += batch.sizeBytes();
+            } else if (batch.sizeBytes() > room || batch.nextOffset() > end) {
+                break;
+            } else {
+                next = batch.nextOffset();
+            }
+            to += batch.sizeBytes();
+        }
+        return new LogReadResult.Batches(
+                to == from ? List.of() : List.of(chunk.slice(from, to - from)), next, to - from);
+    }
+
+    private static RemoteChunkCache.Position positionOf(PartitionRuntime partition, long offset) {
+        return new RemoteChunkCache.Position(partition.id(), partition.view().leaderEpoch(), offset);
+    }
+
+    /** Completes when the quota lets a download begin. It keeps its room in the cache meanwhile, which bounds the wait. */
+    private CompletableFuture<Void> throttle(int sizeBytes) {
+        long delayMs = rateLimiter.reserve(sizeBytes, loop.clock().nowMs());
+        if (delayMs == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        loop.schedule(delayMs, () -> turn.complete(null));
+        return turn;
+    }
+
+    private final class PartitionOrigin implements RemoteChunkCache.Origin {
+        private final PartitionRuntime partition;
+
+        PartitionOrigin(PartitionRuntime partition) {
+            this.partition = partition;
+        }
+
+        @Override
+        public CompletableFuture<RemoteChunkCache.Location> locate(long offset) {
+            return logged(catalog.locate(partition.id(), partition.log().remote(), offset));
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> download(RemoteChunkCache.Location location) {
+            RemoteChunkCache.Position base =
+                    positionOf(partition, location.chunk().baseOffset());
+            return downloadOnly(location).thenApply(batches -> {
+                if (isScattered()) {
+                    outlines.learn(base, location, batches);
+                }
+                return batches;
+            });
+        }
+
+        CompletableFuture<ByteBuffer> downloadOnly(RemoteChunkCache.Location location) {
+            return logged(throttle(location.chunk().sizeBytes())
+                    .thenCompose(now -> downloader.chunk(location.object(), location.chunk())));
+        }
+
+        /** Kafka's protocol has no room for the message, so the broker's log is where an operator finds it. */
+        private <T> CompletableFuture<T> logged(CompletableFuture<T> answer) {
+            return answer.whenComplete((value, failure) -> {
+                if (failure != null) {
+                    loop.execute(() -> warn(partition.name(), FutureErrors.unwrap(failure)));
+                }
+            });
+        }
+    }
+
+    /** One piece of a chunk. Nothing is downloaded ahead of it. */
+    private record PieceOrigin(PartitionOrigin partition, RemoteChunkCache.Location piece)
+            implements RemoteChunkCache.Origin {
+        @Override
+        public CompletableFuture<RemoteChunkCache.Location> locate(long offset) {
+            return CompletableFuture.completedFuture(piece);
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> download(RemoteChunkCache.Location location) {
+            return partition.downloadOnly(location);
+        }
+    }
+
+    private void warn(String partition, Throwable failure) {
+        if (loop.clock().nowMs() >= warnAtMs) {
+            warnAtMs = loop.clock().nowMs() + WARN_AGAIN_MS;
+            LOG.warn("{}: cannot read from remote storage: {}", partition, failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.lograft.broker.remote.read;
+
+import io.lograft.broker.log.state.OffsetAndTime;
+import io.lograft.broker.log.state.RemoteOffsetRange;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectIndex;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.offset.RemoteTimestampLookup;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchFault;
+import io.lograft.record.BatchReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds offsets by timestamp in remote storage. The pointer, the manifest and the index each hold the greatest
+ * timestamp of what they list, so a search downloads one chunk, or none if the time is after all uploads. Thread-safe.
+ */
+final class RemoteTimestampSearch implements RemoteTimestampLookup {
+    /** What a search looks for. */
+    private enum Goal {
+        FIRST,
+        GREATEST
+    }
+
+    /** The records between two offsets do not change within a leader epoch. */
+    private record SearchKey(
+            PartitionId partition, int leaderEpoch, long start, long localStart, Goal goal, long timeMs) {}
+
+    private final TimestampSearchCache<SearchKey> searches = new TimestampSearchCache<>();
+    private final RemoteObjectDownloader downloader;
+    private final RemoteIndexCache catalog;
+    private final RemoteTimestampEstimator estimates;
+
+    RemoteTimestampSearch(RemoteObjectDownloader downloader, RemoteIndexCache catalog, LongSupplier nowMs) {
+        this.downloader = downloader;
+        this.catalog = catalog;
+        this.estimates = new RemoteTimestampEstimator(catalog, nowMs);
+    }
+
+    @Override
+    public CompletableFuture<Optional<OffsetAndTime>> firstFrom(PartitionRuntime partition, long timestampMs) {
+        return search(partition, Goal.FIRST, timestampMs);
+    }
+
+    @Override
+    public CompletableFuture<Optional<OffsetAndTime>> greatestFrom(PartitionRuntime partition, long timestampMs) {
+        return search(partition, Goal.GREATEST, timestampMs);
+    }
+
+    private CompletableFuture<Optional<OffsetAndTime>> search(PartitionRuntime partition, Goal goal, long timestampMs) {
+        long localStart = partition.log().logStartOffset();
+        RemoteOffsetRange span = partition.log().remote();
+        if (span.firstOffset(localStart) >= localStart || span.maxTimestampMs() < timestampMs) {
+            return nothing();
+        }
+        long start = span.startOffset();
+        return searches.find(
+                new SearchKey(partition.id(), partition.view().leaderEpoch(), start, localStart, goal, timestampMs),
+                () -> catalog.manifest(partition.id(), span)
+                        .thenApply(manifest -> new Scope(manifest, start, localStart))
+                        .thenCompose(
+                                scope -> goal == Goal.FIRST ? scope.first(timestampMs) : scope.greatest(timestampMs)));
+    }
+
+    private static CompletableFuture<Optional<OffsetAndTime>> nothing() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** The first finding among the candidates, each searched only if those before it have none. */
+    private static <T> CompletableFuture<Optional<OffsetAndTime>> firstAmong(
+            Stream<T> candidates, Function<T, CompletableFuture<Optional<OffsetAndTime>>> search) {
+        CompletableFuture<Optional<OffsetAndTime>> result = nothing();
+        for (T candidate : candidates.toList()) {
+            result = result.thenCompose(
+                    found -> found.isPresent() ? CompletableFuture.completedFuture(found) : search.apply(candidate));
+        }
+        return result;
+    }
+
+    /** The objects with records from the partition's start to below its local start. */
+    private final class Scope {
+        private final RemoteManifest manifest;
+        private final long start;
+        private final long localStart;
+
+        Scope(RemoteManifest manifest, long start, long localStart) {
+            this.manifest = manifest;
+            this.start = start;
+            this.localStart = localStart;
+        }
+
+        private Stream<RemoteObject> within(List<RemoteObject> entries) {
+            return entries.stream().filter(entry -> entry.nextOffset() > start && entry.baseOffset() < localStart);
+        }
+
+        private Stream<RemoteObjectIndex.Chunk> within(RemoteObjectIndex index) {
+            return index.chunks().stream().filter(chunk -> chunk.nextOffset() > start);
+        }
+
+        CompletableFuture<Optional<OffsetAndTime>> first(long timestampMs) {
+            Predicate<RemoteObject> reaches = entry -> entry.maxTimestampMs() >= timestampMs;
+            return firstAmong(
+                    within(manifest.entries()).filter(reaches),
+                    entry -> catalog.objects(entry)
+                            .thenCompose(objects -> firstAmong(
+                                    within(objects).filter(reaches), object -> firstIn(object, timestampMs))));
+        }
+
+        private CompletableFuture<Optional<OffsetAndTime>> firstIn(RemoteObject object, long timestampMs) {
+            return catalog.index(object)
+                    .thenCompose(index -> firstAmong(
+                            within(index).filter(chunk -> chunk.maxTimestampMs() >= timestampMs),
+                            chunk -> firstAndGreatest(object, chunk, timestampMs)
+                                    .thenApply(records -> records.stream().findFirst())));
+        }
+
+        CompletableFuture<Optional<OffsetAndTime>> greatest(long fromMs) {
+            return greatestMs().thenCompose(greatestMs -> greatestMs < fromMs ? nothing() : first(greatestMs));
+        }
+
+        /** Only the first chunk may have its greatest timestamp in a deleted record, so only that one is downloaded. */
+        private CompletableFuture<Long> greatestMs() {
+            List<RemoteObject> entries = within(manifest.entries()).toList();
+            return catalog.objects(entries.getFirst()).thenCompose(ofFirst -> {
+                List<RemoteObject> objects = within(ofFirst).toList();
+                long laterMs = Stream.concat(
+                                entries.stream().skip(1), objects.stream().skip(1))
+                        .mapToLong(RemoteObject::maxTimestampMs)
+                        .max()
+                        .orElse(-1);
+                RemoteObject first = objects.getFirst();
+                return first.baseOffset() >= start || first.maxTimestampMs() <= laterMs
+                        ? CompletableFuture.completedFuture(Math.max(laterMs, first.maxTimestampMs()))
+                        : greatestIn(first).thenApply(firstMs -> Math.max(firstMs, laterMs));
+            });
+        }
+
+        private CompletableFuture<Long> greatestIn(RemoteObject object) {
+            return catalog.index(object).thenCompose(index -> {
+                long laterMs = within(index)
+                        .skip(1)
+                        .mapToLong(RemoteObjectIndex.Chunk::maxTimestampMs)
+                        .max()
+                        .orElse(-1);
+                return firstAndGreatest(object, index.chunks().get(index.chunkOf(start)), laterMs)
+                        .thenApply(records ->
+                                records.isEmpty() ? laterMs : records.getLast().timestampMs());
+            });
+        }
+
+        /** Of a chunk's records from the start on with this timestamp or a later one: the first, and the greatest. */
+        private CompletableFuture<List<OffsetAndTime>> firstAndGreatest(
+                RemoteObject object, RemoteObjectIndex.Chunk chunk, long timestampMs) {
+            return downloader.chunk(object, chunk).thenCompose(batches -> {
+                List<OffsetAndTime> found = new ArrayList<>();
+                for (BatchReader reader = BatchReader.over(batches); reader.advance(); ) {
+                    if (reader.batch().header().maxTimestampMs() < timestampMs) {
+                        continue;
+                    }
+                    Optional<BatchFault> fault = reader.batch().outline((offset, recordMs, hasKey) -> {
+                        if (offset >= start
+                                && (found.isEmpty()
+                                        ? recordMs >= timestampMs
+                                        : recordMs > found.getLast().timestampMs())) {
+                            found.subList(Math.min(1, found.size()), found.size())
+                                    .clear();
+                            found.add(new OffsetAndTime(offset, recordMs));
+                        }
+                        return true;
+                    });
+                    if (fault.isPresent()) {
+                        return CompletableFuture.failedFuture(ObjectStoreException.damaged(
+                                object.key(), fault.get().message()));
+                    }
+                }
+                return CompletableFuture.completedFuture(found);
+            });
+        }
+    }
+
+    @Override
+    public long estimateMs(PartitionRuntime partition, long offset) {
+        return estimates.timestampMs(partition.id(), partition.log().remote(), offset);
+    }
+}

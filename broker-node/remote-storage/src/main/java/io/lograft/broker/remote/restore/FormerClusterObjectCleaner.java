@@ -1,0 +1,169 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.concurrent.DeletionGracePeriod;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BucketLeaseKey;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.model.Backoff;
+import io.lograft.model.PartitionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes, once a day, what is left in the bucket of clusters that a restore has taken over: their backups, and objects
+ * whose records this cluster has deleted or uploaded again. No later manifest can reference such a key, so no partition
+ * leader is involved. Owned by: the context's loop.
+ */
+public final class FormerClusterObjectCleaner implements ClusterTask {
+    private static final Logger LOG = LoggerFactory.getLogger(FormerClusterObjectCleaner.class);
+    private static final Schedule SCHEDULE =
+            new Schedule(5_000, Duration.ofDays(1).toMillis(), new Backoff(60_000, 60_000));
+
+    private final RestoreContext context;
+    private final long delayMs;
+
+    /** Null while the metadata have no take-over. */
+    private DeletionGracePeriod delay;
+
+    /** Nothing is deleted until {@code delayMs} after the take-over, so a restore that went wrong can be repeated. */
+    public FormerClusterObjectCleaner(RestoreContext context, long delayMs) {
+        this.context = context;
+        this.delayMs = delayMs;
+    }
+
+    @Override
+    public String name() {
+        return "takeover_cleanup";
+    }
+
+    @Override
+    public Schedule schedule() {
+        return SCHEDULE;
+    }
+
+    @Override
+    public void observe(ClusterImage image) {
+        Optional<OriginRecord> origin =
+                image.remote().origin().filter(known -> !known.takenOver().isEmpty());
+        if (origin.isEmpty()) {
+            delay = null;
+        } else if (delay == null || delay.sinceWallMs() != origin.get().takenOverMs()) {
+            delay = DeletionGracePeriod.seen(delayMs, origin.get().takenOverMs(), context.clock());
+        }
+    }
+
+    @Override
+    public boolean isEnabled(ClusterImage image) {
+        return delay != null && delay.isOver(context.clock());
+    }
+
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        return sweep(image).handle((isDone, failure) -> {
+            if (failure != null) {
+                RestoreFailures.of(failure)
+                        .ifPresentOrElse(
+                                failed -> LOG.warn(
+                                        "cannot delete the objects that were taken over yet: {}", failed.getMessage()),
+                                () -> LOG.warn("deleting the objects that were taken over has failed", failure));
+            }
+            return failure == null && isDone ? RunResult.DONE : RunResult.UNFINISHED;
+        });
+    }
+
+    /** False if it has to be repeated. */
+    private CompletableFuture<Boolean> sweep(ClusterImage image) {
+        return isTakeOverBackedUp(image.clusterId())
+                .thenCompose(isBackedUp -> isBackedUp
+                        ? AsyncLoops.each(image.remote().takenOver(), 1, this::sweepCluster)
+                                .thenApply(all -> true)
+                        : CompletableFuture.completedFuture(false));
+    }
+
+    /** Until then the source's backup may be the only one, as this cluster's may be from before the restore. */
+    private CompletableFuture<Boolean> isTakeOverBackedUp(String clusterId) {
+        return ClusterBackup.metadataOf(context.bucket(), clusterId)
+                .thenCompose(newest -> newest.content()
+                        .map(MetadataBackup::image)
+                        .filter(saved -> !saved.remote().takenOver().isEmpty())
+                        .map(saved -> ClusterBackup.pointOf(context.bucket(), saved)
+                                .thenApply(point ->
+                                        point.content().isPresent() || !saved.supports(Feature.RESTORE_POINTS)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
+    }
+
+    private CompletableFuture<List<Void>> sweepCluster(String clusterId) {
+        return deleteBelow(BackupKeys.ofCluster(clusterId))
+                .thenCompose(done -> deleteBelow(RestoreSequenceAllocator.prefix(clusterId)))
+                .thenCompose(done -> deleteBelow(BucketLeaseKey.prefix(clusterId)))
+                .thenCompose(done -> context.bucket().eachPartition(clusterId, this::sweepPartition));
+    }
+
+    /** The keys of a deleted topic go with its purge. Those of a partition that has adopted none of them stay. */
+    private CompletableFuture<Void> sweepPartition(PartitionId id, List<ObjectStore.Listed> keys) {
+        ClusterImage image = context.image().get();
+        RemoteLogRecord pointer = image.remote().log(id);
+        if (image.partition(id).isEmpty() || pointer.generation() == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return referencedBy(pointer)
+                .thenCompose(named -> delete(keys.stream()
+                        .map(ObjectStore.Listed::key)
+                        .filter(key -> !named.contains(key) && isObsolete(key, pointer))));
+    }
+
+    /** An object that a tier does not name may have been uploaded after the restore, so it stays until its offsets expire. */
+    private static boolean isObsolete(String key, RemoteLogRecord pointer) {
+        boolean hasLeftAll = pointer.extent().isBackup() || pointer.extent().equals(RemoteExtent.NONE);
+        return RemoteObjectKeys.parse(key)
+                .filter(name -> !name.kind().equals(RemoteObjectKeys.OBJECT)
+                        || hasLeftAll
+                        || name.number() < pointer.extent().startOffset())
+                .isPresent();
+    }
+
+    private CompletableFuture<Set<String>> referencedBy(RemoteLogRecord pointer) {
+        if (!pointer.hasManifest()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        RemoteObjectDownloader downloader = context.bucket().downloads();
+        return downloader
+                .manifest(pointer.manifestKey())
+                .thenCompose(manifest -> downloader
+                        .objects(manifest.entries())
+                        .thenApply(objects -> Stream.concat(manifest.entries().stream(), objects.stream())
+                                .map(RemoteObject::key)
+                                .collect(Collectors.toSet())));
+    }
+
+    private CompletableFuture<Void> delete(Stream<String> keys) {
+        List<List<String>> parts =
+                keys.gather(Gatherers.windowFixed(ObjectStore.KEYS_MAX)).toList();
+        return AsyncLoops.each(parts, 1, context.bucket().store()::delete).thenApply(all -> null);
+    }
+
+    private CompletableFuture<Void> deleteBelow(String prefix) {
+        return context.bucket()
+                .store()
+                .listAll(prefix)
+                .thenCompose(keys -> delete(keys.stream().map(ObjectStore.Listed::key)));
+    }
+}

@@ -1,0 +1,121 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Updates the manifest pointers in restored, older metadata to the newest manifests in remote storage. Otherwise a
+ * leader would treat all later uploads as orphans, and delete them. No broker of the cluster may run meanwhile.
+ *
+ * @param image the metadata with those pointers
+ * @param movedCount how many pointers have changed
+ * @param notes sentences for the operator
+ */
+public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<String> notes) {
+
+    /** True if the cluster of these metadata has used remote storage, or was about to. */
+    public static boolean isNeeded(ClusterImage old) {
+        return old.remote().logs().stream().anyMatch(RemoteLogRecord::hasManifest)
+                || old.hostedTopics().stream()
+                        .anyMatch(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY);
+    }
+
+    /** Blocks, and changes nothing in the store. Throws {@link RequestFailedException} if it cannot be read. */
+    public static ManifestPointerRecovery of(ClusterImage old, BucketReader bucket) {
+        if (isNeeded(old) && !RestoreFailures.await(bucket.hasKeys(old.clusterId() + "/"))) {
+            throw RestoreFailures.failed(
+                    "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");
+        }
+        List<Optional<RestorableRemoteLog>> logs = RestoreFailures.await(bucket.eachPartition(
+                old.clusterId(),
+                (id, keys) -> RestoreManifestSelection.select(bucket, keys)
+                        .thenApply(found -> checked(old, id, keys, found))));
+        List<RestorableRemoteLog> found =
+                logs.stream().flatMap(Optional::stream).toList();
+        // The cluster was upgraded after the backup, or it could not have uploaded.
+        ClusterImage upgraded = found.isEmpty() || old.supports(Feature.REMOTE_STORAGE)
+                ? old
+                : old.apply(
+                        old.index() + 1,
+                        List.of(new MetadataRecord.ClusterRecord(old.clusterId(), Feature.REMOTE_STORAGE.version())));
+        Set<String> notes = new TreeSet<>();
+        return withPointers(PostBackupTopicRecovery.addTo(upgraded, found, notes::add), found, notes);
+    }
+
+    private static ManifestPointerRecovery withPointers(
+            ClusterImage old, List<RestorableRemoteLog> logs, Set<String> notes) {
+        List<MetadataRecord> records = new ArrayList<>();
+        Set<PartitionId> stored = new HashSet<>();
+        for (RestorableRemoteLog log : logs) {
+            stored.add(log.id());
+            if (RestoreCommandHandler.isNew(old, log.id().topic())) {
+                continue;
+            }
+            if (log.isOutdatedIn(old)) {
+                // An older manifest would bring deleted records back, and have the later objects swept.
+                notes.add("the last upload of " + log.name()
+                        + " is damaged in remote storage; when the cluster runs again, run: lograft storage verify");
+            } else if (!log.isGivenUpIn(old)
+                    && !log.pointer().equals(old.remote().log(log.id()))) {
+                records.add(log.pointer());
+                notes.addAll(notesOn(old, log));
+            }
+        }
+        for (RemoteLogRecord pointer : old.remote().logs()) {
+            if (pointer.hasManifest() && !stored.contains(pointer.id()) && !isPurging(old, pointer.id())) {
+                records.add(new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", RemoteExtent.NONE));
+                notes.add(old.nameOf(pointer.id()) + " has no records in remote storage any more");
+            }
+        }
+
+        return new ManifestPointerRecovery(old.apply(old.index() + 1, records), records.size(), List.copyOf(notes));
+    }
+
+    private static boolean isPurging(ClusterImage old, PartitionId id) {
+        return old.remote().deletedTopics().containsKey(id.topic())
+                && !old.remote().isRestorable(id.topic());
+    }
+
+    /** Objects whose manifest is lost would be swept, though they may be the only copy of their records. */
+    private static Optional<RestorableRemoteLog> checked(
+            ClusterImage old, PartitionId id, List<ObjectStore.Listed> keys, RestoreManifestSelection found) {
+        RemoteLogRecord known = old.remote().log(id);
+        // These metadata may be older than the partition's first upload, or than its topic.
+        boolean mayHaveUploaded = known.generation() == 0
+                && !RestoreManifestSelection.ofKind(keys, RemoteObjectKeys.OBJECT)
+                        .isEmpty();
+        boolean isAtStake = (known.hasManifest() || mayHaveUploaded) && !isPurging(old, id);
+        if (found.chosen().isEmpty() && (isAtStake || found.unreadable().isPresent())) {
+            throw RestoreFailures.failed(found.unreadable().orElse(old.nameOf(id) + " has objects but no manifest")
+                    + "; to go on without this partition's records, move the keys below "
+                    + RemoteObjectKeys.ofPartition(old.clusterId(), id) + " away");
+        }
+        return found.chosen();
+    }
+
+    private static List<String> notesOn(ClusterImage old, RestorableRemoteLog log) {
+        List<String> notes = new ArrayList<>(log.damage().stream().toList());
+        String name = log.topic().name();
+        if (old.topic(log.id().topic()).isEmpty()) {
+            notes.add("topic " + name
+                    + " is deleted in these metadata, and has uploaded since; to keep it, run: lograft topic restore "
+                    + name);
+        }
+        return notes;
+    }
+}

@@ -1,0 +1,133 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.legacy.LegacyOffsetRestorePlan;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.GroupAtRisk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Computes the offsets at which groups and queues resume after a cluster restore. Pure. */
+final class OffsetRestorePlan {
+    private final SortedMap<PartitionId, RemoteExtent> extents;
+    private final SortedMap<String, List<BackedUpGroupOffset>> groups = new TreeMap<>();
+    private final SortedMap<String, List<BackedUpGroupOffset>> queues = new TreeMap<>();
+    private final List<GroupAtRisk> atRisk = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    /** {@code extents} has each restored partition. */
+    OffsetRestorePlan(
+            ClusterBackup backup,
+            List<RestorePlan.PlannedTopic> planned,
+            SortedMap<PartitionId, RemoteExtent> extents) {
+        this.extents = extents;
+        List<TopicRecord> topics =
+                planned.stream().map(topic -> topic.shape().topic()).toList();
+        backup.point()
+                .content()
+                .ifPresentOrElse(
+                        point -> continueAt(point, topics),
+                        () -> continueAt(new LegacyOffsetRestorePlan(
+                                backup.image(), backup.groups(), backup.queues(), topics, extents)));
+        for (String group : groups.keySet()) {
+            if (queues.remove(group) != null) {
+                notes.add("queue " + group + " is not restored, because a consumer group has its name");
+            }
+        }
+        // A queue saves only the partitions that it has started on. The others were added later.
+        queues.replaceAll((queue, offsets) -> withStarts(queue, offsets, id -> true));
+    }
+
+    private void continueAt(RestorePoint point, List<TopicRecord> topics) {
+        // A consumer without an offset may begin at the end, and would skip a partition whose records are all newer.
+        Predicate<PartitionId> isNewer =
+                id -> extents.get(id).hasRecords() && !point.ends().containsKey(id);
+        restorable(point.groups()).forEach((group, offsets) -> groups.put(group, withStarts(group, offsets, isNewer)));
+        queues.putAll(restorable(point.queues()));
+
+        List<String> cut = topics.stream()
+                .filter(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY)
+                .filter(topic -> partitionsOf(topic.id())
+                        .anyMatch(
+                                id -> extents.get(id).endOffset() < point.ends().getOrDefault(id, 0L)))
+                .map(TopicRecord::name)
+                .toList();
+        if (!cut.isEmpty()) {
+            GroupAtRisk.Builder risk = GroupAtRisk.newBuilder()
+                    .setReason("remote storage has lost records of the restore point in " + Amount.some(cut));
+            notes.add(risk.getReason());
+            groups.keySet().forEach(group -> atRisk.add(risk.setName(group).build()));
+            queues.keySet()
+                    .forEach(queue ->
+                            atRisk.add(risk.setName(queue).setIsQueue(true).build()));
+        }
+    }
+
+    private void continueAt(LegacyOffsetRestorePlan stages) {
+        groups.putAll(stages.groups());
+        queues.putAll(stages.queues());
+        atRisk.addAll(stages.atRisk());
+        notes.addAll(stages.notes());
+    }
+
+    private SortedMap<String, List<BackedUpGroupOffset>> restorable(List<BackedUpGroupOffset> offsets) {
+        return BackedUpGroupOffset.byGroup(offsets.stream()
+                .filter(offset -> extents.containsKey(offset.partition()))
+                .map(this::inRange)
+                .toList());
+    }
+
+    /** Retention may have passed an offset since, and a topic without uploads is empty. A consumer would reset such an offset. */
+    private BackedUpGroupOffset inRange(BackedUpGroupOffset saved) {
+        RemoteExtent extent = extents.get(saved.partition());
+        long offset = Math.clamp(saved.offset(), extent.startOffset(), extent.endOffset());
+        return new BackedUpGroupOffset(saved.group(), saved.partition(), offset, saved.metadata());
+    }
+
+    /** Adds the first offsets of the other partitions of the topics that it reads. */
+    private List<BackedUpGroupOffset> withStarts(
+            String name, List<BackedUpGroupOffset> saved, Predicate<PartitionId> isReadWhole) {
+        SortedMap<PartitionId, BackedUpGroupOffset> all = new TreeMap<>();
+        saved.forEach(offset -> all.put(offset.partition(), offset));
+        saved.stream()
+                .filter(BackedUpGroupOffset::isStart)
+                .map(offset -> offset.partition().topic())
+                .distinct()
+                .flatMap(this::partitionsOf)
+                .filter(isReadWhole)
+                .forEach(id -> all.putIfAbsent(
+                        id, new BackedUpGroupOffset(name, id, extents.get(id).startOffset(), "")));
+        return List.copyOf(all.values());
+    }
+
+    private Stream<PartitionId> partitionsOf(TopicId topic) {
+        return extents.subMap(new PartitionId(topic, 0), new PartitionId(topic, Integer.MAX_VALUE)).keySet().stream();
+    }
+
+    SortedMap<String, List<BackedUpGroupOffset>> groups() {
+        return groups;
+    }
+
+    SortedMap<String, List<BackedUpGroupOffset>> queues() {
+        return queues;
+    }
+
+    /** The groups and queues that may skip records whose output is lost. */
+    List<GroupAtRisk> atRisk() {
+        return atRisk;
+    }
+
+    List<String> notes() {
+        return notes;
+    }
+}

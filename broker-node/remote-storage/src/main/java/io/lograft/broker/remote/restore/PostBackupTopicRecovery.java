@@ -1,0 +1,71 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
+import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.TopicId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Adds to a metadata backup the topics and partitions that were created after it, from their manifests in remote
+ * storage. Pure.
+ */
+final class PostBackupTopicRecovery {
+    private static final int NAME_CHARS_KEPT = 200;
+
+    private PostBackupTopicRecovery() {}
+
+    /** {@code notes} takes sentences for the operator. */
+    static ClusterImage addTo(ClusterImage old, List<RestorableRemoteLog> logs, Consumer<String> notes) {
+        ClusterImage image = old;
+        // Of two topics with one name, the one that has uploaded last gets it.
+        Comparator<RestorableRemoteLog> byUpload =
+                Comparator.comparingLong(log -> log.pointer().extent().uploadedMs());
+        for (RestorableRemoteLog log : logs.stream().sorted(byUpload.reversed()).toList()) {
+            RemoteManifest.Topic saved = log.topic();
+            Optional<TopicImage> known = image.topic(log.id().topic());
+            if (RestoreCommandHandler.isNew(image, log.id().topic())) {
+                MetadataCommand.CreateTopic create = creation(image, log.id().topic(), saved);
+                image = decided(image, create, "topic " + create.name(), notes);
+            } else if (known.isPresent() && known.get().partitions().size() < saved.partitionCount()) {
+                String name = known.get().name();
+                image = decided(
+                        image,
+                        new MetadataCommand.AddPartitions(name, saved.partitionCount(), 0),
+                        "the growth of topic " + name,
+                        notes);
+            }
+        }
+        return image;
+    }
+
+    private static MetadataCommand.CreateTopic creation(ClusterImage image, TopicId id, RemoteManifest.Topic saved) {
+        String name = image.topic(saved.name()).isEmpty()
+                ? saved.name()
+                : saved.name().substring(0, Math.min(saved.name().length(), NAME_CHARS_KEPT)) + "-" + id;
+        TopicDefaults shape = new TopicDefaults(
+                saved.partitionCount(),
+                saved.replicationFactor(),
+                TopicDefaults.STANDARD.minInsyncReplicas(),
+                TopicDefaults.STANDARD.flushMode());
+        return new MetadataCommand.CreateTopic(id, name, 0, 0, saved.settings(), shape, id.low(), false, false);
+    }
+
+    private static ClusterImage decided(
+            ClusterImage image, MetadataCommand command, String what, Consumer<String> notes) {
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(image, image.index() + 1, command);
+        notes.accept(what + " is newer than these metadata, and "
+                + (decision.reply().isOk()
+                        ? "comes back from remote storage"
+                        : "its objects stay unused: " + decision.reply().message()));
+        return image.apply(image.index() + 1, decision.records());
+    }
+}

@@ -1,0 +1,71 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.format.RemoteObject;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reconstructs the sequence of a partition's remote objects when its manifest is lost. An object holds only committed
+ * records, and an upload begins only where a committed one ended. So the chain can be followed backwards from the last
+ * object. Pure.
+ */
+final class RemoteObjectChainSelector {
+    private static final Comparator<RemoteObject> BY_EPOCH =
+            Comparator.comparingLong(RemoteObjectChainSelector::epochOf);
+    private static final Comparator<RemoteObject> BY_END = Comparator.comparingLong(RemoteObject::nextOffset);
+
+    private RemoteObjectChainSelector() {}
+
+    static long epochOf(RemoteObject object) {
+        return RestoreManifestSelection.nameOf(object.key()).leaderEpoch();
+    }
+
+    /**
+     * A tier ends with what its latest leader has uploaded, as an earlier one may have had other records there. The
+     * latest leader of a backup may have been in the middle of uploading the whole log again.
+     */
+    static Optional<RemoteObject> last(List<RemoteObject> objects, boolean isBackup) {
+        return objects.stream().max(isBackup ? BY_END.thenComparing(BY_EPOCH) : BY_EPOCH.thenComparing(BY_END));
+    }
+
+    /** The objects that lead up to this one without a gap, ascending, and not from further back than an offset. */
+    static List<RemoteObject> upTo(RemoteObject last, List<RemoteObject> objects, long fromOffset) {
+        Map<Long, RemoteObject> byEnd = objects.stream()
+                .filter(object -> object.baseOffset() < object.nextOffset() && epochOf(object) <= epochOf(last))
+                .collect(Collectors.toMap(RemoteObject::nextOffset, object -> object, BinaryOperator.maxBy(BY_EPOCH)));
+        Deque<RemoteObject> chain = new ArrayDeque<>();
+        for (RemoteObject next = last;
+                next != null && next.nextOffset() > fromOffset;
+                next = byEnd.get(next.baseOffset())) {
+            chain.addFirst(next);
+        }
+        return List.copyOf(chain);
+    }
+
+    /**
+     * The later objects that lead up to the last one, behind those of a manifest that they leave in place. Empty if the
+     * two do not meet.
+     */
+    static Optional<List<RemoteObject>> continuing(
+            List<RemoteObject> named, RemoteObject last, List<RemoteObject> later, long startOffset) {
+        Set<String> keys = named.stream().map(RemoteObject::key).collect(Collectors.toSet());
+        List<RemoteObject> tail = upTo(
+                last,
+                later.stream().filter(object -> !keys.contains(object.key())).toList(),
+                startOffset);
+        long seam = tail.getFirst().baseOffset();
+        List<RemoteObject> head =
+                named.stream().filter(object -> object.nextOffset() <= seam).toList();
+        return (head.isEmpty() ? seam <= startOffset : head.getLast().nextOffset() == seam)
+                ? Optional.of(Stream.concat(head.stream(), tail.stream()).toList())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,53 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A partition's log in remote storage, as a restore finds it by listing the bucket rather than from the metadata.
+ *
+ * @param missing the keys of the objects and pages that its manifest names, and that the store lacks
+ * @param rebuilt a manifest that is not in the store, but was put together from the objects
+ */
+record RestorableRemoteLog(
+        RemoteLogRecord pointer, RemoteManifest.Topic topic, List<String> missing, Optional<RemoteManifest> rebuilt) {
+    PartitionId id() {
+        return pointer.id();
+    }
+
+    /** Returns the epoch of the leader that wrote the manifest. */
+    int leaderEpoch() {
+        return Math.toIntExact(
+                RestoreManifestSelection.nameOf(pointer.manifestKey()).leaderEpoch());
+    }
+
+    /** True if these metadata know that the partition has given up this manifest, which no sweep has deleted yet. */
+    boolean isGivenUpIn(ClusterImage image) {
+        RemoteLogRecord known = image.remote().log(id());
+        return !known.hasManifest() && known.generation() >= pointer.generation();
+    }
+
+    /** True if these metadata have a later manifest, which the store must have lost. */
+    boolean isOutdatedIn(ClusterImage image) {
+        RemoteLogRecord known = image.remote().log(id());
+        return known.hasManifest()
+                && RestoreManifestSelection.OLDEST_FIRST.compare(pointer.manifestKey(), known.manifestKey()) < 0;
+    }
+
+    String name() {
+        return topic.name() + "-" + id().partition();
+    }
+
+    /** A sentence for the operator if it is not whole. */
+    Optional<String> damage() {
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(name() + " lacks " + Amount.of(missing.size(), "object") + " in remote storage: "
+                        + Amount.some(missing));
+    }
+}

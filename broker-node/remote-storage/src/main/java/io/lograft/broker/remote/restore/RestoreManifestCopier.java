@@ -1,0 +1,117 @@
+package io.lograft.broker.remote.restore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteManifestCodec;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.ObjectStore.Listed;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Copies a restored partition's manifest and pages to this cluster's prefix, still referencing the source's objects.
+ * That is needed because a running source deletes its manifest after each upload. One instance serves one restore, and
+ * copies objects one at a time.
+ */
+final class RestoreManifestCopier {
+    private final RestoreContext context;
+    private final RestorableLogFinder finder;
+    private final AtomicReference<CompletableFuture<?>> lastCopy = new AtomicReference<>(completedFuture(null));
+
+    RestoreManifestCopier(RestoreContext context, RestorableLogFinder finder) {
+        this.context = context;
+        this.finder = finder;
+    }
+
+    /** The pointer to the copy; empty if the source has given up its objects since the plan was made. */
+    CompletableFuture<Optional<RemoteLogRecord>> of(RestorableRemoteLog planned) {
+        String own = RemoteObjectKeys.ofPartition(context.image().get().clusterId(), planned.id());
+        RemoteObjectKeys keys = new RemoteObjectKeys(own, planned.leaderEpoch());
+        return store().listAll(RemoteObjectKeys.ofPartition(finder.saved().clusterId(), planned.id()))
+                .thenCompose(listed -> finder.among(planned.id(), listed)
+                        .thenCompose(found -> found.log()
+                                .map(newest -> copy(newest, listed, keys).thenApply(Optional::of))
+                                .orElseGet(() -> completedFuture(Optional.empty()))));
+    }
+
+    private CompletableFuture<RemoteLogRecord> copy(
+            RestorableRemoteLog log, List<Listed> listed, RemoteObjectKeys keys) {
+        CompletableFuture<RemoteManifest> source = log.rebuilt()
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() ->
+                        context.bucket().downloads().manifest(log.pointer().manifestKey()));
+        return source.thenCompose(manifest -> AsyncLoops.each(manifest.entries(), 1, entry -> {
+                    if (entry.isPage()) {
+                        return copyPage(entry, keys);
+                    }
+                    return entry.equals(manifest.entries().getLast()) && mayBeUncommitted(log, manifest, listed)
+                            ? copyObject(entry, keys)
+                            : completedFuture(entry);
+                })
+                .thenCompose(entries -> {
+                    RemoteManifest copy = new RemoteManifest(
+                            manifest.id(),
+                            manifest.generation(),
+                            manifest.topic(),
+                            manifest.extent(),
+                            manifest.tombstonesNeededFrom(),
+                            entries);
+                    return put(keys, RemoteObjectKeys.MANIFEST, copy.generation(), RemoteManifestCodec.encode(copy))
+                            .thenApply(copy::pointer);
+                }));
+    }
+
+    /**
+     * A source that comes back deletes the object of an upload that it has not committed. A manifest is swept only after
+     * the next one is committed, so one that follows an earlier upload and stands alone was committed.
+     */
+    private boolean mayBeUncommitted(RestorableRemoteLog log, RemoteManifest manifest, List<Listed> listed) {
+        boolean hasReplacedOthers = log.rebuilt().isEmpty()
+                && manifest.entries().size() > 1
+                && RestoreManifestSelection.ofKind(listed, RemoteObjectKeys.MANIFEST)
+                                .size()
+                        == 1;
+        return !hasReplacedOthers
+                && !log.pointer().equals(finder.saved().remote().log(log.id()));
+    }
+
+    /** An object is in memory as a whole, so the copies wait for each other. One that is lost keeps its entry. */
+    private CompletableFuture<RemoteObject> copyObject(RemoteObject object, RemoteObjectKeys keys) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        return lastCopy.getAndSet(over)
+                .thenCompose(turn -> RemoteObjectDownloader.unlessLost(store().get(object.key())))
+                .thenCompose(bytes -> bytes.map(whole -> put(keys, RemoteObjectKeys.OBJECT, object.baseOffset(), whole)
+                                .thenApply(object::under))
+                        .orElseGet(() -> completedFuture(object)))
+                .whenComplete((copy, failure) -> over.complete(null));
+    }
+
+    /** A page that is lost keeps its entry, so that its readers get an error that names it. */
+    private CompletableFuture<RemoteObject> copyPage(RemoteObject page, RemoteObjectKeys keys) {
+        return RestoreManifestSelection.objectsOf(context.bucket(), page)
+                .thenCompose(found -> found.map(objects -> put(
+                                        keys,
+                                        RemoteObjectKeys.PAGE,
+                                        page.baseOffset(),
+                                        RemoteManifestCodec.encodePage(objects))
+                                .thenApply(key -> RemoteObject.page(key, objects)))
+                        .orElseGet(() -> completedFuture(page)));
+    }
+
+    private CompletableFuture<String> put(RemoteObjectKeys keys, String kind, long number, byte[] bytes) {
+        String key = keys.key(kind, number, context.random().getAsLong());
+        return store().put(key, List.of(ByteBuffer.wrap(bytes))).thenApply(done -> key);
+    }
+
+    private AsyncObjectStore store() {
+        return context.bucket().store();
+    }
+}

@@ -1,0 +1,116 @@
+package io.lograft.broker.remote.restore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStore.Listed;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.model.FutureErrors;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Selects which of a partition's manifests in the bucket to restore from, when no pointer in the metadata can be used.
+ *
+ * @param chosen empty if there is no manifest, or none is readable
+ * @param unreadable why the last one that was tried cannot be read
+ */
+record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<String> unreadable) {
+    static final Comparator<String> OLDEST_FIRST = Comparator.comparing(
+            RestoreManifestSelection::nameOf,
+            Comparator.comparingLong(RemoteObjectKeys.Name::leaderEpoch)
+                    .thenComparingLong(RemoteObjectKeys.Name::number));
+
+    /** The keys of one kind, without the remains of writes to a directory. */
+    static List<Listed> ofKind(List<Listed> keys, String kind) {
+        return keys.stream()
+                .filter(object -> object.key().endsWith(kind)
+                        && RemoteObjectKeys.parse(object.key()).isPresent())
+                .toList();
+    }
+
+    static RemoteObjectKeys.Name nameOf(String key) {
+        return RemoteObjectKeys.parse(key).orElseThrow();
+    }
+
+    /**
+     * Chooses among the manifests of one partition.
+     *
+     * <p>The newest may never have been committed. It still holds only committed records, so it is taken if it is whole.
+     * But a successor may have swept some of its objects. Then the generation before it counts, of which the latest
+     * leader's manifest is the committed one. No older generation is taken, as all uploads after it would be lost.
+     */
+    static CompletableFuture<RestoreManifestSelection> select(BucketReader bucket, List<Listed> keys) {
+        Map<String, Long> sizes = new HashMap<>();
+        keys.forEach(object -> sizes.put(object.key(), object.sizeBytes()));
+        List<String> manifests = ofKind(keys, RemoteObjectKeys.MANIFEST).stream()
+                .map(Listed::key)
+                .sorted(OLDEST_FIRST.reversed())
+                .toList();
+        CompletableFuture<RestoreManifestSelection> best =
+                completedFuture(new RestoreManifestSelection(Optional.empty(), Optional.empty()));
+        for (String key : manifests) {
+            long behind = nameOf(manifests.getFirst()).number() - nameOf(key).number();
+            if (behind < 0 || behind > 1) {
+                break;
+            }
+            best = best.thenCompose(
+                    before -> before.isWhole() ? completedFuture(before) : before.or(read(bucket, key, sizes)));
+        }
+        return best;
+    }
+
+    private boolean isWhole() {
+        return chosen.filter(log -> log.missing().isEmpty()).isPresent();
+    }
+
+    private CompletableFuture<RestoreManifestSelection> or(CompletableFuture<RestorableRemoteLog> other) {
+        return other.thenApply(found -> chosen.filter(log ->
+                                        log.missing().size() <= found.missing().size())
+                                .isPresent()
+                        ? this
+                        : new RestoreManifestSelection(Optional.of(found), unreadable))
+                .exceptionallyCompose(failure -> ObjectStoreException.isLoss(failure)
+                        ? completedFuture(new RestoreManifestSelection(
+                                chosen, Optional.of(FutureErrors.unwrap(failure).getMessage())))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static CompletableFuture<RestorableRemoteLog> read(
+            BucketReader bucket, String key, Map<String, Long> sizes) {
+        // The objects of a cluster that this one was restored from are not in the listing.
+        String directory = key.substring(0, key.lastIndexOf('/') + 1);
+        Function<List<RemoteObject>, List<String>> absent = objects -> objects.stream()
+                .filter(object -> object.key().startsWith(directory))
+                .filter(object -> sizes.getOrDefault(object.key(), -1L) != object.storedBytes())
+                .map(RemoteObject::key)
+                .toList();
+        return bucket.downloads()
+                .manifest(key)
+                .thenCompose(manifest -> AsyncLoops.each(
+                                manifest.entries(),
+                                1,
+                                entry -> objectsOf(bucket, entry)
+                                        .thenApply(
+                                                objects -> objects.map(absent).orElse(List.of(entry.key()))))
+                        .thenApply(missing -> new RestorableRemoteLog(
+                                manifest.pointer(key),
+                                manifest.topic(),
+                                missing.stream().flatMap(List::stream).toList(),
+                                Optional.empty())));
+    }
+
+    /** The objects that an entry stands for; empty for a page that is missing or damaged. */
+    static CompletableFuture<Optional<List<RemoteObject>>> objectsOf(BucketReader bucket, RemoteObject entry) {
+        return entry.isPage()
+                ? RemoteObjectDownloader.unlessLost(bucket.downloads().page(entry))
+                : completedFuture(Optional.of(List.of(entry)));
+    }
+}

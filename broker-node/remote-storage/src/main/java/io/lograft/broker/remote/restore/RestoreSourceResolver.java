@@ -1,0 +1,74 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.image.ClusterImage;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Resolves the URL in a restore request to the id of the source cluster. The URL is only compared, never opened or
+ * echoed, so it cannot reach other files or send the broker's credentials elsewhere.
+ *
+ * @param ownUrl this broker's {@code remote.storage.url}
+ */
+record RestoreSourceResolver(Optional<String> ownUrl, BucketReader bucket) {
+
+    /** The id of the cluster. */
+    CompletableFuture<String> find(String url, ClusterImage image) {
+        Optional<String> named = namedIn(url);
+        Optional<String> begun = image.remote().origin().map(OriginRecord::source);
+        if (begun.isPresent() && (named.isEmpty() || named.equals(begun))) {
+            return CompletableFuture.completedFuture(begun.get());
+        }
+        SortedMap<String, Long> backups = new TreeMap<>();
+        return bucket.directories()
+                .thenApply(ids -> ids.stream()
+                        .filter(id -> !id.equals(image.clusterId())
+                                && named.orElse(id).equals(id))
+                        .toList())
+                .thenCompose(ids -> AsyncLoops.each(
+                        ids,
+                        1,
+                        id -> ClusterBackup.versions(bucket, id)
+                                .thenAccept(
+                                        versions -> versions.forEach(version -> backups.put(id, version.timeMs())))))
+                .thenApply(all -> theOnly(backups, named));
+    }
+
+    private String theOnly(SortedMap<String, Long> backups, Optional<String> named) {
+        if (backups.isEmpty()) {
+            throw RestoreFailures.failed(ownUrl.orElseThrow() + " has no backup of "
+                    + (named.isPresent() ? "another cluster with that id" : "another cluster"));
+        }
+        if (backups.size() > 1) {
+            throw RestoreFailures.failed(ownUrl.orElseThrow() + " has the backups of " + backups.size()
+                    + " clusters; add a slash and one of their ids to the URL: "
+                    + backups.entrySet().stream()
+                            .map(backup -> backup.getKey() + ", saved "
+                                    + Instant.ofEpochMilli(backup.getValue()).truncatedTo(ChronoUnit.SECONDS))
+                            .collect(Collectors.joining("; ")));
+        }
+        return backups.firstKey();
+    }
+
+    /** What follows the broker's own URL. */
+    private Optional<String> namedIn(String url) {
+        String own = trimmed(ownUrl.orElseThrow(() -> RestoreFailures.failed(
+                "this broker has no remote.storage.url; start all brokers with the URL of the backup")));
+        String asked = trimmed(url);
+        if (!asked.equals(own) && !asked.startsWith(own + "/")) {
+            throw RestoreFailures.failed("the URL must be this cluster's remote.storage.url, " + own
+                    + ", because the records stay where they are; start all brokers with the URL of the backup");
+        }
+        return asked.equals(own) ? Optional.empty() : Optional.of(asked.substring(own.length() + 1));
+    }
+
+    private static String trimmed(String url) {
+        return url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
+    }
+}

@@ -1,0 +1,137 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.cluster.ClusterTask;
+import io.lograft.broker.concurrent.DeletionGracePeriod;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Backoff;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the objects of deleted topics after a delay, one topic at a time. The task owner does it.
+ * Each step can be repeated, so it does no harm if two brokers do it for a while. Owned by: the context's loop.
+ */
+final class DeletedTopicObjectPurger implements ClusterTask {
+    private static final Logger LOG = LoggerFactory.getLogger(DeletedTopicObjectPurger.class);
+    private static final Schedule SCHEDULE = new Schedule(1_000, 0, new Backoff(30_000, 30_000));
+
+    /** A topic that was restored and deleted again has another date, and so a new delay. */
+    private record Dated(TopicId id, long deletedMs) {
+        static Dated of(DeletedTopicRecord deleted) {
+            return new Dated(deleted.topic().id(), deleted.deletedMs());
+        }
+    }
+
+    private final RemoteStorageContext context;
+    private final long delayMs;
+
+    /** Every broker tracks the delays, so that they do not restart when another broker takes over. */
+    private final Map<Dated, DeletionGracePeriod> delays = new HashMap<>();
+
+    private long watchedIndex = -1;
+
+    DeletedTopicObjectPurger(RemoteStorageContext context, long delayMs) {
+        this.context = context;
+        this.delayMs = delayMs;
+    }
+
+    @Override
+    public String name() {
+        return "deleted_topic_purge";
+    }
+
+    @Override
+    public Schedule schedule() {
+        return SCHEDULE;
+    }
+
+    @Override
+    public void observe(ClusterImage image) {
+        if (image.index() != watchedIndex) {
+            watchedIndex = image.index();
+            watch(image.remote().deletedTopics().values());
+        }
+    }
+
+    @Override
+    public CompletableFuture<RunResult> run(ClusterImage image) {
+        long wallMs = context.loop().clock().wallMs();
+        // The steps that need no store come first.
+        return image.remote().deletedTopics().values().stream()
+                .filter(topic -> topic.deletedMs() == 0
+                        || topic.isPurging()
+                        || delays.get(Dated.of(topic)).isOver(context.loop().clock()))
+                .min(Comparator.comparing(DeletedTopicRecord::isPurging)
+                        .thenComparingLong(DeletedTopicRecord::deletedMs))
+                .map(topic -> resultOf(step(image, topic, wallMs), topic))
+                .orElseGet(() -> CompletableFuture.completedFuture(RunResult.IDLE));
+    }
+
+    private void watch(Collection<DeletedTopicRecord> deleted) {
+        delays.keySet().retainAll(deleted.stream().map(Dated::of).collect(Collectors.toSet()));
+        for (DeletedTopicRecord topic : deleted) {
+            if (topic.deletedMs() != 0) {
+                delays.computeIfAbsent(
+                        Dated.of(topic),
+                        dated -> DeletionGracePeriod.seen(
+                                delayMs, dated.deletedMs(), context.loop().clock()));
+            }
+        }
+    }
+
+    private CompletableFuture<Void> step(ClusterImage image, DeletedTopicRecord topic, long wallMs) {
+        TopicId id = topic.topic().id();
+        if (topic.deletedMs() == 0) {
+            return context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.DATED, Math.max(1, wallMs)));
+        }
+        if (!topic.isPurging()) {
+            return context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGING, 0));
+        }
+        return someKeys(
+                        Stream.concat(Stream.of(image.clusterId()), image.remote().takenOver().stream())
+                                .toList(),
+                        id)
+                .thenCompose(listed -> listed.isEmpty()
+                        ? context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGED, 0))
+                        : context.store()
+                                .delete(listed.stream()
+                                        .map(ObjectStore.Listed::key)
+                                        .toList()));
+    }
+
+    /** The topic's first keys below the first of these clusters that has any. */
+    private CompletableFuture<List<ObjectStore.Listed>> someKeys(List<String> clusters, TopicId id) {
+        return context.store()
+                .list(RemoteObjectKeys.ofTopic(clusters.getFirst(), id), "")
+                .thenCompose(listed -> listed.isEmpty() && clusters.size() > 1
+                        ? someKeys(clusters.subList(1, clusters.size()), id)
+                        : CompletableFuture.completedFuture(listed));
+    }
+
+    private CompletableFuture<RunResult> resultOf(CompletableFuture<Void> step, DeletedTopicRecord topic) {
+        CompletableFuture<RunResult> result = new CompletableFuture<>();
+        context.when(step, (done, failure) -> {
+            result.complete(failure == null ? RunResult.DONE : RunResult.UNFINISHED);
+            if (failure != null) {
+                LOG.warn(
+                        "cannot delete the objects of the deleted topic {} yet: {}",
+                        topic.topic().name(),
+                        failure.getMessage());
+            }
+        });
+        return result;
+    }
+}

@@ -1,0 +1,135 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.cluster.ClusterTaskRunner;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.RemoteLog;
+import io.lograft.broker.remote.RemoteLogEffect;
+import io.lograft.broker.remote.RemoteLogEvent;
+import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Creates, ticks and stops a {@link RemoteLogRuntime} for each partition that this broker leads and that uses remote
+ * storage. Owned by: the context's loop, except for the public methods, which any thread may call.
+ */
+public final class RemoteLogScheduler {
+    private static final long TICK_MS = 1_000;
+
+    /**
+     * The broker's settings.
+     *
+     * @param topicDeleteDelayMs how long the objects of a deleted topic are kept
+     * @param producerExpiryMs how long an object's footer keeps a producer that appends nothing
+     */
+    public record Settings(
+            RemoteLogLimits limits, long uploadBytesPerSecond, long topicDeleteDelayMs, long producerExpiryMs) {}
+
+    private final RemoteStorageContext context;
+    private final RemoteLogLimits limits;
+    private final Function<PartitionId, StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect>> interceptors;
+    private final RemoteUploadQueue uploads;
+    private final DeletedTopicObjectPurger deletedTopics;
+    private final Map<PartitionId, RemoteLogRuntime> led = new TreeMap<>();
+    private long seenIndex = -1;
+    private volatile long overdueMs;
+    private volatile long sizeBytes;
+
+    public RemoteLogScheduler(
+            RemoteStorageContext context,
+            Settings settings,
+            Function<PartitionId, StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect>> interceptors) {
+        this.context = context;
+        this.limits = settings.limits();
+        this.interceptors = interceptors;
+        this.uploads = new RemoteUploadQueue(context, settings);
+        this.deletedTopics = new DeletedTopicObjectPurger(context, settings.topicDeleteDelayMs());
+    }
+
+    /** Runs until the loop is closed. */
+    public void start(ClusterTaskRunner tasks) {
+        context.loop().scheduleEvery(TICK_MS, this::tick);
+        tasks.start(deletedTopics);
+    }
+
+    /** The longest time for which an upload of a partition that is led here has been due. */
+    public long overdueMs() {
+        return overdueMs;
+    }
+
+    /** What the partitions that are led here have in remote storage. */
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Returns the upload state of each partition that this broker leads. */
+    public CompletableFuture<Map<PartitionId, RemoteUploadStatus>> states() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Map<PartitionId, RemoteUploadStatus> states = new TreeMap<>();
+                    led.forEach((id, runtime) -> states.put(id, runtime.state()));
+                    return states;
+                },
+                context.loop());
+    }
+
+    /** Uploads the records below an offset without waiting for the interval. It is ignored unless the partition is led here. */
+    public void uploadNow(PartitionId id, long belowOffset) {
+        context.loop()
+                .execute(() -> Optional.ofNullable(led.get(id)).ifPresent(runtime -> runtime.uploadNow(belowOffset)));
+    }
+
+    private void tick() {
+        ClusterImage image = context.image().get();
+        if (image.index() != seenIndex) {
+            seenIndex = image.index();
+            led.values().removeIf(runtime -> runtime.stopUnlessLed(image));
+            image.hostedTopics().forEach(topic -> addLed(image, topic));
+            sizeBytes = led.keySet().stream()
+                    .mapToLong(id -> image.remote().log(id).extent().sizeBytes())
+                    .sum();
+        }
+        led.values().forEach(RemoteLogRuntime::tick);
+        overdueMs = led.values().stream()
+                .mapToLong(RemoteLogRuntime::overdueMs)
+                .max()
+                .orElse(0);
+    }
+
+    /** A runtime stays for the whole leader epoch, even if the topic turns uploads off: it may have a commit in doubt. */
+    private void addLed(ClusterImage image, TopicImage topic) {
+        if (TierConfig.of(topic.configs()).mode() != TierConfig.Mode.COPY
+                && image.remote().logs(topic.id()).isEmpty()) {
+            return;
+        }
+        for (PartitionImage partition : topic.partitions()) {
+            PartitionId id = new PartitionId(topic.id(), partition.partition());
+            if (partition.isLedBy(context.self().get().id()) && !led.containsKey(id)) {
+                RemoteObjectKeys keys = new RemoteObjectKeys(
+                        RemoteObjectKeys.ofPartition(image.clusterId(), id), partition.leaderEpoch());
+                RemoteLog core = new RemoteLog(
+                        image.remote().log(id),
+                        keys,
+                        limits,
+                        context.random(),
+                        context.loop().clock().nowMs());
+                led.put(
+                        id,
+                        new RemoteLogRuntime(
+                                new TieredLeaderPartition(context, id, image.nameOf(id), partition.leaderEpoch()),
+                                core,
+                                uploads,
+                                interceptors.apply(id)));
+            }
+        }
+    }
+}

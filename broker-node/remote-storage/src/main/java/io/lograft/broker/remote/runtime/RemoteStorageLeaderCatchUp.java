@@ -1,0 +1,149 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteTransactionOutcomeFinder;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.record.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Catches a new leader's log up with remote storage when it is behind the uploaded end. A tiered log restarts at that
+ * end, with the last object's producer state. A compacted log is refilled from its backup, as compaction needs all
+ * records. Transactions left open below the remote end get the outcomes that the objects show. Owned by: the context's
+ * loop.
+ */
+final class RemoteStorageLeaderCatchUp {
+    private static final long RETRY_MS = 5_000;
+
+    private final TieredLeaderPartition partition;
+    private final RemoteStorageContext context;
+    private final Consumer<ObjectStoreException> failures;
+    private long beginAtMs = Long.MIN_VALUE;
+
+    RemoteStorageLeaderCatchUp(TieredLeaderPartition partition, Consumer<ObjectStoreException> failures) {
+        this.partition = partition;
+        this.context = partition.context();
+        this.failures = failures;
+    }
+
+    /** Starts an attempt, unless one is running or has just ended. */
+    void begin(ReplicaRemoteStorage replica) {
+        MetadataRecord.RemoteLogRecord pointer = context.image().get().remote().log(partition.id());
+        if (context.loop().clock().nowMs() < beginAtMs || !pointer.extent().hasRecords()) {
+            return;
+        }
+        beginAtMs = Long.MAX_VALUE;
+        CompletableFuture<Void> done = context.downloads()
+                .manifest(pointer.manifestKey())
+                .thenCompose(manifest -> reachEnd(replica, manifest)
+                        .thenCompose(reached -> replica.unendedTransactions(partition.leaderEpoch()))
+                        .thenCompose(open -> endTransactions(replica, manifest, open)));
+        context.when(done, (nothing, failure) -> {
+            beginAtMs = context.loop().clock().nowMs() + RETRY_MS;
+            if (pointer.extent().isBackup() && ObjectStoreException.isLoss(failure)) {
+                failures.accept(new ObjectStoreException(
+                        failure.kind(), failure.getMessage() + ". " + RemoteStorageContext.LOST_OBJECT_ADVICE));
+            } else if (failure != null) {
+                failures.accept(failure);
+            }
+        });
+    }
+
+    private CompletableFuture<Void> reachEnd(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+        if (!replica.lacksUploads()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return manifest.extent().isBackup() ? refill(replica, manifest) : startAtEnd(replica, manifest);
+    }
+
+    private CompletableFuture<Void> startAtEnd(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+        return context.downloads()
+                .producers(manifest.entries().getLast())
+                .thenCompose(producers -> requireAccepted(replica.startAt(
+                        partition.leaderEpoch(), manifest.extent().endOffset(), producers)));
+    }
+
+    private CompletableFuture<Void> refill(ReplicaRemoteStorage replica, RemoteManifest manifest) {
+        // A backup follows a deletion of records only after a moment.
+        long start = Math.max(manifest.extent().startOffset(), replica.localStartOffset());
+        return context.downloads()
+                .objects(manifest.entries())
+                .thenCompose(objects -> requireAccepted(replica.startAt(partition.leaderEpoch(), start, List.of()))
+                        .thenCompose(started -> sequentially(objects, object -> refill(replica, object, start))));
+    }
+
+    private CompletableFuture<Void> refill(ReplicaRemoteStorage replica, RemoteObject object, long start) {
+        return context.downloads()
+                .index(object)
+                .thenCompose(index -> sequentially(
+                        index.chunks().stream()
+                                .filter(chunk -> chunk.nextOffset() > start)
+                                .toList(),
+                        chunk -> context.downloads()
+                                .chunk(object, chunk)
+                                .thenCompose(batches -> requireAccepted(
+                                        replica.refill(partition.leaderEpoch(), from(start, batches))))));
+    }
+
+    private CompletableFuture<Void> endTransactions(
+            ReplicaRemoteStorage replica, RemoteManifest manifest, List<ProducerStatus> open) {
+        if (open.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RemoteTransactionOutcomeFinder outcomes = new RemoteTransactionOutcomeFinder(open);
+        List<RemoteObject> entries = manifest.entries().stream()
+                .filter(entry -> outcomes.needsBelow(entry.nextOffset()))
+                .toList();
+        return context.downloads()
+                .objects(entries)
+                .thenCompose(objects -> sequentially(objects, object -> search(object, outcomes)))
+                .thenCompose(searched ->
+                        requireAccepted(replica.endTransactions(partition.leaderEpoch(), outcomes.markers())));
+    }
+
+    private CompletableFuture<Void> search(RemoteObject object, RemoteTransactionOutcomeFinder outcomes) {
+        if (!outcomes.needsBelow(object.nextOffset())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return context.downloads()
+                .index(object)
+                .thenCompose(index -> sequentially(
+                        index.chunks(),
+                        chunk -> outcomes.needsBelow(chunk.nextOffset())
+                                ? context.downloads()
+                                        .chunk(object, chunk)
+                                        .thenAccept(batches -> outcomes.read(index, batches))
+                                : CompletableFuture.completedFuture(null)));
+    }
+
+    /** Begins each step when the one before has ended. */
+    private static <T> CompletableFuture<Void> sequentially(List<T> items, Function<T, CompletableFuture<Void>> step) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (T item : items) {
+            done = done.thenCompose(before -> step.apply(item));
+        }
+        return done;
+    }
+
+    private static ByteBuffer from(long offset, ByteBuffer batches) {
+        int position = 0;
+        while (BatchHeader.read(batches, position).nextOffset() <= offset) {
+            position += BatchHeader.read(batches, position).sizeBytes();
+        }
+        return batches.slice(position, batches.limit() - position);
+    }
+
+    private static CompletableFuture<Void> requireAccepted(CompletableFuture<Boolean> change) {
+        return change.thenCompose(isTaken -> isTaken
+                ? CompletableFuture.completedFuture(null)
+                : RemoteStorageContext.failure("the replica did not take the records from remote storage"));
+    }
+}

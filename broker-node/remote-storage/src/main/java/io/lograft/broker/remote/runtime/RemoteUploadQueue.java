@@ -1,0 +1,130 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.remote.RemoteLogEffect;
+import io.lograft.broker.remote.RemoteLogEvent;
+import io.lograft.broker.remote.format.RemoteObjectBuilder;
+import io.lograft.broker.remote.store.ObjectStoreException;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.model.FutureErrors;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the uploads of all partitions to remote storage, in request order and within the broker's rate limit. Only a few
+ * run at a time, because each holds its object in memory. Owned by: the context's loop.
+ */
+public final class RemoteUploadQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteUploadQueue.class);
+
+    /** How many objects are in memory at a time. */
+    public static final int RUNNING_MAX = 4;
+
+    private record Request(
+            TieredLeaderPartition partition, RemoteLogEffect.Upload upload, CompletableFuture<RemoteLogEvent> result) {}
+
+    private final RemoteStorageContext context;
+    private final RemoteLogScheduler.Settings settings;
+    private final RemoteTransferRateLimiter rateLimiter;
+
+    /** Each partition has at most one request. */
+    private final Queue<Request> waiting = new ArrayDeque<>();
+
+    private int runningCount;
+
+    RemoteUploadQueue(RemoteStorageContext context, RemoteLogScheduler.Settings settings) {
+        this.context = context;
+        this.settings = settings;
+        this.rateLimiter = new RemoteTransferRateLimiter(settings.uploadBytesPerSecond());
+    }
+
+    CompletableFuture<RemoteLogEvent> add(TieredLeaderPartition partition, RemoteLogEffect.Upload upload) {
+        Request request = new Request(partition, upload, new CompletableFuture<>());
+        waiting.add(request);
+        startWaiting();
+        return request.result();
+    }
+
+    private void startWaiting() {
+        while (runningCount < RUNNING_MAX && !waiting.isEmpty()) {
+            Request request = waiting.remove();
+            runningCount++;
+            CompletableFuture<RemoteLogEvent> uploaded = producersBefore(request)
+                    .thenComposeAsync(producers -> read(request, producers), context.logReaders())
+                    .thenComposeAsync(this::throttled, context.loop())
+                    .thenCompose(this::put);
+            context.when(uploaded, (answer, failure) -> {
+                runningCount--;
+                if (failure == null) {
+                    request.result().complete(answer);
+                } else {
+                    request.result().completeExceptionally(failure);
+                }
+                startWaiting();
+            });
+        }
+    }
+
+    /** The replica knows its producers only as they are at the log end, so each footer follows from the one before. */
+    private CompletableFuture<List<ProducerStates.Entry>> producersBefore(Request request) {
+        return request.upload()
+                .previous()
+                .map(context.downloads()::producers)
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
+                .exceptionallyCompose(failure -> {
+                    if (ObjectStoreException.isLoss(failure)) {
+                        LOG.error(
+                                "{}: {}; uploads continue",
+                                request.partition().name(),
+                                FutureErrors.unwrap(failure).getMessage());
+                        return CompletableFuture.completedFuture(List.of());
+                    }
+                    return CompletableFuture.failedFuture(failure);
+                });
+    }
+
+    private CompletableFuture<RemoteObjectBuilder.Finished> read(
+            Request request, List<ProducerStates.Entry> producers) {
+        RemoteLogEffect.Upload upload = request.upload();
+        PartitionRuntime replica = request.partition().replica().orElse(null);
+        if (replica == null) {
+            return RemoteStorageContext.failure("the replica is no longer here");
+        }
+        RemoteObjectBuilder draft = new RemoteObjectBuilder(
+                upload.fromOffset(), producers, context.loop().clock().wallMs());
+        try {
+            UploadBatchReader.fill(
+                    draft, replica.log(), upload.endOffset(), settings.limits().objectBytes());
+        } catch (IOException failed) {
+            if (!replica.isStopped()) {
+                replica.readFailed(failed);
+            }
+            return RemoteStorageContext.failure("cannot read the local log: " + failed.getMessage());
+        }
+        // A deposed leader's log may have been truncated, and a restore could take its manifest for the newest.
+        if (draft.sizeBytes() == 0
+                || !request.partition().isLedIn(context.image().get())) {
+            return RemoteStorageContext.failure("the log has changed at offset " + upload.fromOffset());
+        }
+        return CompletableFuture.completedFuture(draft.build(upload.key(), settings.producerExpiryMs()));
+    }
+
+    private CompletableFuture<RemoteObjectBuilder.Finished> throttled(RemoteObjectBuilder.Finished finished) {
+        long delayMs = rateLimiter.reserve(
+                finished.object().storedBytes(), context.loop().clock().nowMs());
+        CompletableFuture<RemoteObjectBuilder.Finished> turn = new CompletableFuture<>();
+        context.loop().schedule(delayMs, () -> turn.complete(finished));
+        return turn;
+    }
+
+    private CompletableFuture<RemoteLogEvent> put(RemoteObjectBuilder.Finished finished) {
+        RemoteLogEvent uploaded = new RemoteLogEvent.Uploaded(finished.object(), finished.epochs());
+        return context.store().put(finished.object().key(), finished.parts()).thenApply(done -> uploaded);
+    }
+}

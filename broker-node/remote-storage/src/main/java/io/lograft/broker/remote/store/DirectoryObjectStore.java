@@ -1,0 +1,205 @@
+package io.lograft.broker.remote.store;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * An object store in a local or shared directory, with one file per object. A file is written under a temporary name
+ * and then renamed. One that a crash leaves under that name is listed, so that it is deleted like a failed upload.
+ */
+public final class DirectoryObjectStore implements ObjectStore {
+    /** Follows the key in the name of a file that is being written. */
+    public static final String UNFINISHED_SUFFIX = ".part";
+
+    private static final int IO_BYTES_MAX = 256 << 10;
+
+    /** Backups hold the hashes of passwords. The group has access, as brokers may run as different users. */
+    private static final String FILE_MODE = "rw-rw----";
+
+    private final Path root;
+    private final DirectoryStoreMountCheck mount;
+
+    /** The directory must exist when it is used. It is not created, as it may be a disk that is not mounted. */
+    public DirectoryObjectStore(Path root) {
+        this(root, DirectoryStoreMountCheck.NONE);
+    }
+
+    /** Creates a broker's store, which checks that the directory's disk is mounted. */
+    public DirectoryObjectStore(Path root, DirectoryStoreMountCheck mount) {
+        this.mount = mount;
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void put(String key, List<ByteBuffer> parts) throws ObjectStoreException {
+        requireRoot();
+        Path file = path(key);
+        Path unfinished = path(key + UNFINISHED_SUFFIX);
+        try {
+            boolean hasDirectory = Files.isDirectory(file.getParent());
+            Files.createDirectories(file.getParent());
+            write(unfinished, parts);
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            Path directory = file;
+            do {
+                directory = directory.getParent();
+                try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                    channel.force(true);
+                }
+            } while (!hasDirectory && !directory.equals(root));
+        } catch (IOException failed) {
+            // On a full disk the remains would keep the next attempt from succeeding.
+            try {
+                Files.deleteIfExists(unfinished);
+            } catch (IOException stays) {
+                failed.addSuppressed(stays);
+            }
+            throw unavailable("write " + key, failed);
+        }
+        // If this was the first backup, the store is in use from now on.
+        mount.require(root);
+    }
+
+    private static void write(Path file, List<ByteBuffer> parts) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE_MODE)))) {
+            for (ByteBuffer part : parts) {
+                for (int at = part.position(); at < part.limit(); ) {
+                    at += channel.write(piece(part, at));
+                }
+            }
+            channel.force(true);
+        }
+    }
+
+    /** The JDK copies through a direct buffer of the same size, which the thread then keeps. */
+    private static ByteBuffer piece(ByteBuffer bytes, int position) {
+        return bytes.slice(position, Math.min(IO_BYTES_MAX, bytes.limit() - position));
+    }
+
+    @Override
+    public byte[] get(String key) throws ObjectStoreException {
+        return get(key, 0, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public byte[] get(String key, long position, int sizeBytes) throws ObjectStoreException {
+        try (FileChannel channel = FileChannel.open(path(key), StandardOpenOption.READ)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(channel.size() - position, 0, sizeBytes));
+            for (int at = 0; at < bytes.limit(); ) {
+                int count = channel.read(piece(bytes, at), position + at);
+                if (count < 0) {
+                    return Arrays.copyOf(bytes.array(), at);
+                }
+                at += count;
+            }
+            return bytes.array();
+        } catch (NoSuchFileException missing) {
+            requireRoot();
+            throw ObjectStoreException.missing(key);
+        } catch (IOException failed) {
+            throw unavailable("read " + key, failed);
+        }
+    }
+
+    @Override
+    public List<Listed> list(String prefix, String afterKey) throws ObjectStoreException {
+        requireRoot();
+        List<Listed> found = new ArrayList<>();
+        try {
+            collect(prefix, afterKey, found);
+        } catch (IOException failed) {
+            throw unavailable("list " + prefix, failed);
+        }
+        return found;
+    }
+
+    private void collect(String prefix, String afterKey, List<Listed> found) throws IOException, ObjectStoreException {
+        for (String key : keysIn(prefix)) {
+            if (found.size() == KEYS_MAX) {
+                return;
+            }
+            if (key.endsWith("/") && (key.compareTo(afterKey) > 0 || afterKey.startsWith(key))) {
+                collect(key, afterKey, found);
+            } else if (key.compareTo(afterKey) > 0) {
+                // The length of a file that was deleted meanwhile is 0, which does no harm.
+                found.add(new Listed(key, path(key).toFile().length()));
+            }
+        }
+    }
+
+    /** Ascending; the key of a directory ends with a slash. */
+    private List<String> keysIn(String prefix) throws IOException, ObjectStoreException {
+        try (Stream<Path> entries = Files.list(path(prefix))) {
+            return entries.map(entry -> prefix + entry.getFileName() + (Files.isDirectory(entry) ? "/" : ""))
+                    .sorted()
+                    .toList();
+        } catch (NoSuchFileException none) {
+            return List.of();
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+    }
+
+    @Override
+    public void delete(List<String> keys) throws ObjectStoreException {
+        requireRoot();
+        for (String key : keys) {
+            try {
+                Files.deleteIfExists(path(key));
+                Path directory = path(key).getParent();
+                while (directory.startsWith(root) && !directory.equals(root) && deleteIfEmpty(directory)) {
+                    directory = directory.getParent();
+                }
+            } catch (IOException failed) {
+                throw unavailable("delete " + key, failed);
+            }
+        }
+    }
+
+    private static boolean deleteIfEmpty(Path directory) throws IOException {
+        try {
+            return Files.deleteIfExists(directory);
+        } catch (DirectoryNotEmptyException inUse) {
+            return false;
+        }
+    }
+
+    /** Keys come from manifests, which may be damaged or forged. */
+    private Path path(String key) throws ObjectStoreException {
+        if (key.indexOf(0) >= 0 || !root.resolve(key).normalize().startsWith(root)) {
+            throw ObjectStoreException.damaged(key, "its key leads out of " + root);
+        }
+        return root.resolve(key).normalize();
+    }
+
+    private void requireRoot() throws ObjectStoreException {
+        if (!Files.isDirectory(root)) {
+            throw new ObjectStoreException(
+                    ObjectStoreException.Kind.UNAVAILABLE,
+                    "the directory " + root + " of remote.storage.url does not exist");
+        }
+        mount.require(root);
+    }
+
+    private ObjectStoreException unavailable(String what, IOException cause) {
+        return new ObjectStoreException(
+                ObjectStoreException.Kind.UNAVAILABLE, "cannot " + what + " in " + root + ": " + cause, cause);
+    }
+}

@@ -1,0 +1,51 @@
+package io.lograft.broker.remote.store;
+
+import io.lograft.model.FutureErrors;
+
+/**
+ * Signals that the object store is unavailable, or that an object is missing or damaged. It is not an
+ * {@code IOException}, which would be blamed on the local disk. The message is one line that names the object or the
+ * setting.
+ */
+public final class ObjectStoreException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    /** What went wrong. */
+    public enum Kind {
+        /** The store cannot be reached, or refuses the call. */
+        UNAVAILABLE,
+        /** The store works, and has no such object. */
+        MISSING,
+        /** The object's bytes are not those that were written. */
+        DAMAGED
+    }
+
+    private final Kind kind;
+
+    public ObjectStoreException(Kind kind, String message) {
+        super(message);
+        this.kind = kind;
+    }
+
+    public ObjectStoreException(Kind kind, String message, Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    public static ObjectStoreException missing(String key) {
+        return new ObjectStoreException(Kind.MISSING, "the object " + key + " is missing from remote storage");
+    }
+
+    public static ObjectStoreException damaged(String key, String why) {
+        return new ObjectStoreException(Kind.DAMAGED, "the object " + key + " in remote storage is damaged: " + why);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** True if a future has failed because an object is missing or damaged, which no retry changes. */
+    public static boolean isLoss(Throwable failure) {
+        return FutureErrors.unwrap(failure) instanceof ObjectStoreException failed && failed.kind != Kind.UNAVAILABLE;
+    }
+}

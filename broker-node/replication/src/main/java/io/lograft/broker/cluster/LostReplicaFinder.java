@@ -1,0 +1,192 @@
+package io.lograft.broker.cluster;
+
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.SealedNames;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds a broker's lost replicas, which may lack records that they once had. Used at startup and later. Pure.
+ *
+ * <p>Only the log directory assigned in the metadata is searched for a replica. If that directory is unusable, the
+ * replica is offline rather than lost, as long as some configured directory is missing.
+ *
+ * <p>A missing log is not a loss if the broker had the same log directory before: a partition's directory is created
+ * durably before its first append, so the replica never had a record. It is a loss if a known broker has a new log
+ * directory.
+ */
+public final class LostReplicaFinder {
+
+    /**
+     * The state of a log directory at startup.
+     *
+     * @param isNew the directory had never been used
+     * @param brokerEpoch the broker epoch recorded in it, -1 for none
+     * @param tailsAreSafe the previous process's writes to the page cache have survived
+     */
+    public record StartupState(boolean isNew, long brokerEpoch, boolean tailsAreSafe) {}
+
+    /** The state of one replica's log after recovery. */
+    public record LogState(FlushMode mode, int lastEpoch, long logEndOffset) {
+        /** Reads the state of a log, which must not change during the call. */
+        public static LogState of(PartitionLog log) {
+            return new LogState(log.flushMode(), log.lastEpoch(), log.logEndOffset());
+        }
+    }
+
+    /** A usable log directory and its logs. A log that is both recovered and damaged has been repaired. */
+    public record Directory(
+            DirectoryId id, StartupState found, Map<PartitionId, LogState> recovered, Set<PartitionId> damaged) {}
+
+    private LostReplicaFinder() {}
+
+    /**
+     * Returns true if the directory was replaced, or restored from an old copy, since the broker was last unfenced. The
+     * new broker epoch must not be recorded in it before the loss is reported, because a crash in between would hide
+     * the loss.
+     */
+    public static boolean isStaleDirectory(
+            ClusterImage image, BrokerId self, DirectoryId directory, StartupState found) {
+        long lastUnfenced = image.broker(self)
+                .map(own -> own.directories().lastUnfencedEpoch(directory, own.lastUnfencedEpoch()))
+                .orElse(-1L);
+        return found.brokerEpoch() < lastUnfenced;
+    }
+
+    /** Resolves names to current partitions, for partition directories that have lost their topic id. */
+    public static Set<PartitionId> byName(ClusterImage image, Set<TopicPartition> names) {
+        Set<PartitionId> found = new HashSet<>();
+        for (TopicImage topic : image.hostedTopics()) {
+            for (PartitionImage partition : topic.partitions()) {
+                if (names.contains(new TopicPartition(topic.name(), partition.partition()))) {
+                    found.add(new PartitionId(topic.id(), partition.partition()));
+                }
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns the partitions that had this name before they were sealed or restored. Files without a topic id cannot
+     * follow such a rename.
+     */
+    public static Stream<PartitionId> byFormerName(ClusterImage image, TopicPartition name) {
+        return image.hostedTopics().stream()
+                .filter(topic -> !topic.name().equals(name.topic()))
+                .filter(topic -> SealedNames.belongsTo(name.topic(), topic.id())
+                        || topic.name().equals(SealedNames.of(name.topic(), topic.id())))
+                .map(topic -> new PartitionId(topic.id(), name.partition()));
+    }
+
+    /**
+     * Returns true if another live broker has every committed record. If not, a damaged replica is better than none.
+     */
+    public static boolean hasLiveCompleteCopy(ClusterImage image, BrokerId self, PartitionId id) {
+        return image.hostedPartition(id)
+                .filter(partition -> Stream.concat(partition.isr().stream(), partition.eligible().stream())
+                        .filter(member -> !member.equals(self))
+                        .flatMap(member -> image.broker(member).stream())
+                        .anyMatch(BrokerImage::isLive))
+                .isPresent();
+    }
+
+    /** Returns the replicas found damaged since startup that are still in sync or eligible. */
+    public static List<LostReplica> ofDamaged(ClusterImage image, BrokerId self, Set<PartitionId> damaged) {
+        List<LostReplica> lost = new ArrayList<>();
+        for (PartitionId id : damaged) {
+            image.hostedPartition(id)
+                    .filter(partition -> isInSyncOrEligible(partition, self))
+                    .ifPresent(partition -> lost.add(new LostReplica(id, LostReplica.Cause.DISK, -1, 0)));
+        }
+        return lost;
+    }
+
+    /**
+     * Returns this broker's in-sync or eligible replicas that may lack records.
+     *
+     * @param isComplete the list has all configured directories, so a replica in any other is permanently lost
+     */
+    public static List<LostReplica> find(
+            ClusterImage image, BrokerId self, List<Directory> directories, boolean isComplete) {
+        List<LostReplica> lost = new ArrayList<>();
+        for (TopicImage topic : image.hostedTopics()) {
+            for (PartitionImage partition : topic.partitions()) {
+                // The next leader is chosen from the loss reports, so an outdated report must be replaced.
+                boolean hasReported = partition.lostMembers().stream()
+                        .anyMatch(member -> member.broker().equals(self));
+                if (hasReported || isInSyncOrEligible(partition, self)) {
+                    PartitionId id = new PartitionId(topic.id(), partition.partition());
+                    DirectoryId named = partition
+                            .replica(self)
+                            .map(ReplicaAssignment::directory)
+                            .orElse(DirectoryId.UNASSIGNED);
+                    loss(image, self, id, candidates(directories, named, id), isComplete)
+                            .ifPresent(lost::add);
+                }
+            }
+        }
+        return lost;
+    }
+
+    /**
+     * Returns the directory assigned in the metadata. For an unassigned replica, returns the directory that has its
+     * log, or else all directories.
+     */
+    private static List<Directory> candidates(List<Directory> directories, DirectoryId named, PartitionId id) {
+        if (named.isAssigned()) {
+            return directories.stream()
+                    .filter(directory -> directory.id().equals(named))
+                    .toList();
+        }
+        Optional<Directory> found = directories.stream()
+                .filter(directory -> directory.recovered().containsKey(id))
+                .findFirst();
+        return found.map(List::of).orElse(directories);
+    }
+
+    private static Optional<LostReplica> loss(
+            ClusterImage image, BrokerId self, PartitionId id, List<Directory> candidates, boolean isComplete) {
+        LostReplica whole = new LostReplica(id, LostReplica.Cause.DISK, -1, 0);
+        if (candidates.isEmpty()) {
+            return isComplete ? Optional.of(whole) : Optional.empty();
+        }
+        LogState log = candidates.get(0).recovered().get(id);
+        if (log == null) {
+            boolean isDamaged = candidates.stream()
+                    .anyMatch(directory -> directory.damaged().contains(id));
+            boolean isForgotten = candidates.stream()
+                    .allMatch(directory -> isStaleDirectory(image, self, directory.id(), directory.found()));
+            return isDamaged || isForgotten ? Optional.of(whole) : Optional.empty();
+        }
+        StartupState found = candidates.get(0).found();
+        boolean isOldCopy = isStaleDirectory(image, self, candidates.get(0).id(), found) && !found.isNew();
+        if (isOldCopy || candidates.get(0).damaged().contains(id)) {
+            return Optional.of(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
+        }
+        boolean lacksTail = log.mode() == FlushMode.OS && !found.tailsAreSafe();
+        return lacksTail
+                ? Optional.of(
+                        new LostReplica(id, LostReplica.Cause.UNFLUSHED_TAIL, log.lastEpoch(), log.logEndOffset()))
+                : Optional.empty();
+    }
+
+    private static boolean isInSyncOrEligible(PartitionImage partition, BrokerId self) {
+        return partition.isr().contains(self) || partition.eligible().contains(self);
+    }
+}

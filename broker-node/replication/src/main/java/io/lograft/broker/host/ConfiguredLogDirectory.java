@@ -1,0 +1,31 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.metadata.command.DirectoryId;
+import java.io.IOException;
+
+/** A configured log directory before it is opened: a path of the machine, or a simulated disk. Prints as its path. */
+public interface ConfiguredLogDirectory {
+    FileStore open() throws IOException;
+
+    /** Times the operations of the store that {@link #open} has returned. */
+    DiskTimer timer();
+
+    /** Returns an id that changes with each reboot, or an empty string if the platform has none. */
+    String bootId() throws IOException;
+
+    /**
+     * Returns an id that changes when the file system loses its page cache without a reboot, or an empty string if the
+     * platform has none.
+     */
+    default String mountId() throws IOException {
+        return "";
+    }
+
+    /** Generates the id for a directory that has never been used. */
+    DirectoryId newId();
+
+    /** Creates a hard link to a regular file. Does nothing if the link's name exists. */
+    void link(String file, String secondName) throws IOException;
+}

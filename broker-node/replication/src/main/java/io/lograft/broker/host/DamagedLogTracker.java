@@ -1,0 +1,127 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.log.DamagedLogStore;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the damaged logs that one log directory has set aside ({@link DamagedLogStore}), and keeps or deletes them. It
+ * caches their partition ids, so that other replicas cause no disk access.
+ */
+final class DamagedLogTracker {
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedLogTracker.class);
+
+    private final LogDirectory directory;
+    private final Executor storage;
+    private final DeletedLogPurger purger;
+    private final ReplicaDependencies dependencies;
+    private final DamagedLogStore damaged;
+    /** The partitions that may have a damaged log set aside here. */
+    private final Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
+    /**
+     * The partitions whose logs could not be preserved elsewhere, and must not be deleted. Owned by the storage thread.
+     */
+    private final Set<PartitionId> spared = new HashSet<>();
+
+    /** {@code storage} runs a task on the storage thread, unless the directory is closed. */
+    DamagedLogTracker(
+            LogDirectory directory, Executor storage, DeletedLogPurger purger, ReplicaDependencies dependencies) {
+        this.directory = directory;
+        this.storage = storage;
+        this.purger = purger;
+        this.dependencies = dependencies;
+        damaged = new DamagedLogStore(directory.store());
+    }
+
+    /** Finds the logs that earlier processes have set aside. Runs on the storage thread. */
+    void find() throws IOException {
+        partitions.addAll(damaged.list().values());
+    }
+
+    /**
+     * Registers a partition before {@link #add} is queued, so that a {@link #drop} in between is not lost. Any thread.
+     */
+    void expect(PartitionId id) {
+        partitions.add(id);
+    }
+
+    /** Sets a closed log aside, if it exists. On the storage thread. */
+    void add(TopicPartition name, TopicId topic) throws IOException {
+        if (directory.store().exists(name.toString())) {
+            directory.setAside(name, topic);
+            LOG.warn("{}: the damaged files are set aside in {} until this replica is in sync", name, directory);
+        }
+    }
+
+    /**
+     * Preserves a partition's damaged logs after an unclean election, because the new leader may lack their records.
+     * Any thread.
+     */
+    void keepAfterUncleanElection(ReplicaSpec spec) {
+        if (partitions.contains(spec.id())) {
+            storage.execute(() -> keepNow(spec));
+        }
+    }
+
+    private void keepNow(ReplicaSpec spec) {
+        try {
+            for (String kept : directory.keepDamaged(
+                    spec.name(), spec.id().topic(), spec.configuration().lastUncleanEpoch())) {
+                LOG.warn(
+                        "{}: an unclean election has given up this damaged copy; it is kept in {}/{} until you delete it",
+                        spec.name(),
+                        directory,
+                        kept);
+            }
+        } catch (IOException failed) {
+            spared.add(spec.id());
+            report(failed);
+        }
+    }
+
+    /** Deletes the damaged logs of the matching partitions. Any thread. */
+    void drop(Predicate<PartitionId> isUnwanted) {
+        partitions.stream().filter(isUnwanted).toList().forEach(this::drop);
+    }
+
+    /** Deletes the damaged logs of one partition. Any thread. */
+    void drop(PartitionId id) {
+        if (partitions.remove(id)) {
+            storage.execute(() -> dropNow(id));
+        }
+    }
+
+    private void dropNow(PartitionId id) {
+        if (spared.contains(id)) {
+            return;
+        }
+        try {
+            damaged.markForDeletion(id);
+            purger.begin();
+            LOG.info("{} deletes the damaged files that it had set aside for {}", directory, id);
+        } catch (IOException failed) {
+            report(failed);
+        }
+    }
+
+    private void report(IOException failed) {
+        if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+            dependencies.failures().failed("a damaged log", failed);
+        } else {
+            LOG.warn("{} keeps a damaged log until the next start: {}", directory, DiskFault.describe(failed));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.LogDirectoryOperations.MoveState;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.model.TopicPartition;
+import java.util.Optional;
+
+/** The progress of one replica's move between log directories. Written by the move's thread, read by any. */
+final class DirectoryMoveProgress {
+    private final TopicPartition partition;
+    private final String from;
+    private final String to;
+    private volatile MoveState state = MoveState.WAITING;
+    private volatile long copiedBytes;
+    private volatile long totalBytes;
+    private volatile MetadataCommandReply failure;
+
+    DirectoryMoveProgress(TopicPartition partition, String from, String to) {
+        this.partition = partition;
+        this.from = from;
+        this.to = to;
+    }
+
+    void copying(long total) {
+        totalBytes = total;
+        state = MoveState.COPYING;
+    }
+
+    void copied(long bytes) {
+        copiedBytes = bytes;
+    }
+
+    void ended(MetadataCommandReply reply) {
+        failure = reply.isOk() ? null : reply;
+        state = reply.isOk() ? MoveState.DONE : MoveState.FAILED;
+    }
+
+    boolean isOver() {
+        return state == MoveState.DONE || state == MoveState.FAILED;
+    }
+
+    TopicPartition partition() {
+        return partition;
+    }
+
+    LogDirectoryOperations.Move snapshot() {
+        return new LogDirectoryOperations.Move(
+                partition, from, to, state, copiedBytes, totalBytes, Optional.ofNullable(failure));
+    }
+}

@@ -1,0 +1,547 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.NonOverlappingTask;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.concurrent.TimeSlicedIteration;
+import io.lograft.broker.host.life.ReplicaLifecycle;
+import io.lograft.broker.host.life.ReplicaLifecycleEffect;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.move.FutureReplicas;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.replica.runtime.JournalDriver;
+import io.lograft.broker.replica.runtime.PartitionLogPort;
+import io.lograft.broker.replica.runtime.PartitionLoopContext;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaDependencies;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.RetentionSchedule;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens, closes and deletes the replicas of one log directory, as {@link ReplicaLifecycle} decides. The methods may be
+ * called by any thread, and do their work in order on the directory's storage thread.
+ */
+public final class DirectoryReplicaHost {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryReplicaHost.class);
+    private static final long LOG_TICK_MS = 1_000;
+    private static final long SPACE_CHECK_MS = 250;
+
+    /**
+     * The threads and settings of a host.
+     *
+     * @param loops partitions are spread over them
+     */
+    public record Setup(EventLoopGroup loops, ThreadSource threads, Settings settings, CoreFactory cores) {}
+
+    /**
+     * The settings of replicas.
+     *
+     * @param recoveryThreads the number of logs opened in parallel at startup, or closed at shutdown
+     */
+    public record Settings(
+            ReplicaSettings replica,
+            int recoveryThreads,
+            RetentionSchedule retention,
+            JournalDriver.Settings journal) {}
+
+    /** Joins a pure replica to its log; the simulator puts its {@link StateMachineInterceptor} between them. */
+    @FunctionalInterface
+    public interface CoreFactory {
+        CoreFactory PLAIN = (log, replica) -> new PartitionRuntime.Core(
+                replica.apply(new PartitionLogPort(log)), log, StateMachineInterceptor.none());
+
+        PartitionRuntime.Core of(PartitionLog log, Function<ReplicaLog, PartitionReplica> replica);
+    }
+
+    /** The directory has failed or is stopping, and is not written to any more. */
+    static final class ClosedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private ClosedException(LogDirectory directory) {
+            super(directory + " is closed");
+        }
+    }
+
+    /** The log under a partition's name belongs to a former topic. */
+    static final class OtherTopicException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final LogDirectory directory;
+    private final Setup setup;
+    private final PartitionRegistry registry;
+    private final ReplicaDependencies dependencies;
+    private final Clock clock;
+    private final Executor storage;
+    private final Executor recoveryThreads;
+    private final Map<EventLoop, PartitionLoopContext> contexts = new HashMap<>();
+    private final DeletedLogPurger purger;
+    private final FutureReplicas copies;
+    private final DamagedLogTracker setAsideLogs;
+    private final ReplicaCheckpointWriter checkpoints;
+    private final ParallelLogCreator logCreator;
+    private final JournalDriver journal;
+    /** Changed by the storage thread. */
+    private final Map<PartitionId, PartitionRuntime> running = new ConcurrentHashMap<>();
+
+    // Owned by the storage thread.
+    private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
+    private final List<Runnable> awaitingRoom = new ArrayList<>();
+    /** Replicas that have stopped for a move, until their logs are closed. */
+    private final List<PartitionRuntime> releasing = new ArrayList<>();
+
+    /** The names under which moves have left complete copies here. */
+    private final Map<PartitionId, TopicPartition> copyNames = new HashMap<>();
+
+    private boolean hasUnflushedLog;
+    private boolean isClosed;
+
+    /** Creates a host. No log is opened before {@link #recover}. */
+    public DirectoryReplicaHost(
+            LogDirectory directory, Setup setup, PartitionRegistry registry, ReplicaDependencies dependencies) {
+        this.directory = directory;
+        this.setup = setup;
+        this.registry = registry;
+        this.dependencies = dependencies;
+        clock = setup.loops().loopFor(0).clock();
+        storage = setup.threads().workers("storage " + directory, 1);
+        recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
+        purger = new DeletedLogPurger(directory.store(), setup.threads().workers("purge", 1));
+        logCreator = new ParallelLogCreator(storage, setup.threads().helpers("new-log", ParallelLogCreator.THREADS));
+        copies = new FutureReplicas(directory.store());
+        setAsideLogs = new DamagedLogTracker(directory, this::unlessClosed, purger, dependencies);
+        checkpoints = new ReplicaCheckpointWriter(directory, this::unlessClosed, dependencies, running);
+        journal = new JournalDriver(setup.settings().journal(), dependencies);
+        for (EventLoop loop : setup.loops().all()) {
+            contexts.put(
+                    loop,
+                    new PartitionLoopContext(loop, setup.settings().retention(), checkpoints::recordSoon, journal));
+            TimeSlicedIteration<PartitionRuntime> ticks =
+                    new TimeSlicedIteration<>(loop, running.values(), each -> tickLog(each, loop));
+            loop.scheduleEvery(LOG_TICK_MS, ticks::begin);
+        }
+        setup.loops()
+                .loopFor(0)
+                .scheduleEvery(SPACE_CHECK_MS, NonOverlappingTask.on(this::unlessClosed, this::checkFreeSpace));
+        setup.loops()
+                .loopFor(0)
+                .scheduleEvery(
+                        setup.settings().journal().config().ageMs(),
+                        NonOverlappingTask.on(this::unlessClosed, journal::age));
+    }
+
+    /** Opens and recovers every log of the directory; to be done once, before anything else. */
+    public CompletableFuture<RecoveredLogs> recover(LogConfig config) {
+        return FileIoTask.supply(storage, () -> {
+                    directory.beginWriting();
+                    journal.begin(directory);
+                    copies.markUnfinishedForDeletion();
+                    copyNames.putAll(copies.list());
+                    setAsideLogs.find();
+                    return RecoveredLogs.recover(directory, config, clock, round("opened"));
+                })
+                .thenCompose(Function.identity())
+                .thenApplyAsync(
+                        found -> {
+                            found.logs().values().forEach(log -> recovered.put(log.name(), log));
+                            // A former process may have left deleted logs.
+                            purger.begin();
+                            if (directory.hasFormerJournals()) {
+                                recoveryThreads.execute(this::deleteFormerJournals);
+                            }
+                            return found;
+                        },
+                        storage);
+    }
+
+    private void deleteFormerJournals() {
+        try {
+            directory.deleteFormerJournals();
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+                dependencies.failures().failed("the journal", failed);
+            } else {
+                LOG.warn("{} keeps its former journal until the next start: {}", directory, DiskFault.describe(failed));
+            }
+        }
+    }
+
+    private ParallelLogTaskRunner.Round round(String verb) {
+        return new ParallelLogTaskRunner.Round(verb, directory.toString(), recoveryThreads);
+    }
+
+    // ---- one replica
+
+    /** Executes {@link ReplicaLifecycleEffect.Open}. */
+    public CompletableFuture<PartitionRuntime> open(ReplicaSpec spec) {
+        CompletableFuture<PartitionRuntime> opened = new CompletableFuture<>();
+        Consumer<PartitionLog> start = log -> start(spec, log, opened);
+        storage.execute(() -> {
+            try {
+                existingLog(spec)
+                        .ifPresentOrElse(
+                                start,
+                                () -> logCreator.create(() -> newLog(spec), start, opened::completeExceptionally));
+            } catch (IOException failed) {
+                opened.completeExceptionally(failed);
+            }
+        });
+        return opened;
+    }
+
+    private Optional<PartitionLog> existingLog(ReplicaSpec spec) throws IOException {
+        requireOpen();
+        TopicPartition name = spec.name();
+        TopicId topic = spec.id().topic();
+        TopicPartition copyName = copies.has(name, topic) ? name : copyNames.getOrDefault(spec.id(), name);
+        if (copies.has(copyName, topic)) {
+            // The metadata points to this copy, so a log beside it is older.
+            deleteNow(name, topic);
+            directory.adoptCheckpointOfCopy(spec.id(), name);
+            copies.promote(copyName, topic, name);
+            directory.forgetCopy(spec.id());
+        }
+        copyNames.remove(spec.id());
+        if (recovered.containsKey(name) && recovered.get(name).topicId().equals(topic)) {
+            return Optional.of(recovered.remove(name));
+        }
+        if (!directory.store().exists(name.toString())) {
+            return Optional.empty();
+        }
+        if (!directory.topicOf(name).orElse(topic).equals(topic)) {
+            throw new OtherTopicException();
+        }
+        return Optional.of(directory.openPartition(name, spec.log(), clock.wallMs()));
+    }
+
+    private PartitionLog newLog(ReplicaSpec spec) throws IOException {
+        requireOpen();
+        return directory.createPartition(
+                spec.name(), spec.id().topic(), spec.configuration().flushMode(), spec.log());
+    }
+
+    private void start(ReplicaSpec spec, PartitionLog log, CompletableFuture<PartitionRuntime> opened) {
+        try {
+            long highWatermark = directory.checkpointedHighWatermark(spec.name());
+            long firstNumber = registry.firstFollowNumber(spec.id());
+            PartitionRuntime runtime = new PartitionRuntime(
+                    spec,
+                    setup.cores()
+                            .of(
+                                    log,
+                                    port -> new PartitionReplica(
+                                            port, setup.settings().replica(), highWatermark, firstNumber)),
+                    contexts.get(setup.loops().loopForKey(spec.id())),
+                    dependencies);
+            registry.add(runtime);
+            running.put(spec.id(), runtime);
+            opened.complete(runtime);
+        } catch (IOException failed) {
+            recovered.put(spec.name(), log);
+            opened.completeExceptionally(failed);
+        }
+    }
+
+    /** Executes {@link ReplicaLifecycleEffect.Stop}. */
+    CompletableFuture<Void> stop(PartitionId id) {
+        return FileIoTask.supply(
+                        storage,
+                        () -> replica(id).map(this::discard).orElseGet(() -> CompletableFuture.completedFuture(null)))
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<Void> discard(PartitionRuntime runtime) {
+        return unregisterAndStop(runtime).thenRunAsync(runtime.log()::abandon, storage);
+    }
+
+    private CompletableFuture<Void> unregisterAndStop(PartitionRuntime runtime) {
+        running.remove(runtime.id());
+        registry.remove(runtime);
+        return runtime.stop();
+    }
+
+    /**
+     * Executes {@link ReplicaLifecycleEffect.Delete}: the name is free afterwards, and the files go in the background.
+     */
+    CompletableFuture<Void> delete(TopicPartition name, TopicId topic) {
+        return write(() -> deleteNow(name, topic));
+    }
+
+    private void deleteNow(TopicPartition name, TopicId topic) throws IOException {
+        Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
+        if (directory.store().exists(name.toString())) {
+            directory.deletePartition(name, topic);
+            purger.begin();
+            LOG.info("{} is deleted here, and its files are being removed in the background", name);
+        }
+    }
+
+    /** Executes {@link ReplicaLifecycleEffect.Rename}. */
+    CompletableFuture<Void> rename(PartitionId id, TopicPartition from, TopicPartition to) {
+        return replica(id)
+                .map(runtime -> closeReplica(runtime, () -> {}))
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(closed -> write(() -> renameNow(id.topic(), from, to)));
+    }
+
+    private void renameNow(TopicId topic, TopicPartition from, TopicPartition to) throws IOException {
+        PartitionLog idle = recovered.remove(from);
+        if (idle != null) {
+            try {
+                directory.noteCheckpoint(from, closeIdle(idle));
+            } catch (IOException failed) {
+                hasUnflushedLog = true;
+                idle.abandon();
+                throw failed;
+            }
+        }
+        // No replica claims what a former topic has left under the new name.
+        deleteNow(to, topic);
+        if (directory.store().exists(from.toString())) {
+            directory.renamePartition(from, to);
+            LOG.info("{} is called {} now", from, to);
+        }
+    }
+
+    /** Runs the task on the storage thread once the disk has room. */
+    void whenRoom(Runnable task) {
+        storage.execute(() -> awaitingRoom.add(task));
+    }
+
+    private void checkFreeSpace() {
+        dependencies.diskBudget().measure(directory);
+        if (!dependencies.diskBudget().isFull()) {
+            awaitingRoom.forEach(Runnable::run);
+            awaitingRoom.clear();
+        } else {
+            // Frees the space of damaged logs whose replacements could otherwise never catch up with the leader.
+            setAsideLogs.drop(
+                    id -> replica(id).filter(PartitionRuntime::isCopyingStalled).isPresent());
+        }
+    }
+
+    /** Executes {@link ReplicaLifecycleEffect.SetAside}. */
+    CompletableFuture<Void> setAside(TopicPartition name, PartitionId id) {
+        setAsideLogs.expect(id);
+        return write(() -> {
+            Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
+            setAsideLogs.add(name, id.topic());
+        });
+    }
+
+    DamagedLogTracker setAsideLogs() {
+        return setAsideLogs;
+    }
+
+    // ---- moves between directories
+
+    /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
+    CompletableFuture<LogDirectory.Checkpoint> release(PartitionRuntime runtime) {
+        return closeReplica(runtime, () -> directory.checkpoint(Map.of()));
+    }
+
+    private CompletableFuture<LogDirectory.Checkpoint> closeReplica(PartitionRuntime runtime, FileIoTask.Step then) {
+        return FileIoTask.supply(storage, () -> {
+                    releasing.add(runtime);
+                    return unregisterAndStop(runtime);
+                })
+                .thenCompose(Function.identity())
+                .thenCompose(stopped -> FileIoTask.supply(storage, () -> closeAndRecord(runtime, then)));
+    }
+
+    private LogDirectory.Checkpoint closeAndRecord(PartitionRuntime stopped, FileIoTask.Step then) throws IOException {
+        requireOpen();
+        releasing.remove(stopped);
+        try {
+            LogDirectory.Checkpoint point = stopped.storage().closeLog();
+            directory.noteCheckpoint(stopped.topicPartition(), point);
+            then.run();
+            return point;
+        } catch (IOException failed) {
+            hasUnflushedLog = true;
+            stopped.log().abandon();
+            dependencies.failures().report(stopped.id(), stopped.topicPartition(), failed);
+            throw failed;
+        }
+    }
+
+    /** Writes the checkpoint of a complete copy. It must be durable before the metadata points to the copy. */
+    CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, LogDirectory.Checkpoint point) {
+        return write(() -> {
+            copyNames.put(id, name);
+            directory.checkpointCopy(id, name, point);
+        });
+    }
+
+    /** Deletes the complete copies of these replicas. */
+    void dropCopies(Predicate<PartitionId> isUnwanted) {
+        unlessClosed(() -> {
+            try {
+                copies.list().forEach((id, name) -> {
+                    if (isUnwanted.test(id)) {
+                        dropCopyNow(id, name);
+                    }
+                });
+            } catch (IOException failed) {
+                dependencies.failures().failed("copies of replicas", failed);
+            }
+        });
+    }
+
+    /** Executes {@link ReplicaLifecycleEffect.DropCopy}. */
+    void dropCopy(PartitionId id, TopicPartition name) {
+        unlessClosed(() -> dropCopyNow(id, name));
+    }
+
+    private void dropCopyNow(PartitionId id, TopicPartition name) {
+        try {
+            copies.markForDeletion(copyNames.getOrDefault(id, name), id.topic());
+            copyNames.remove(id);
+            directory.forgetCopy(id);
+            purger.begin();
+        } catch (IOException failed) {
+            dependencies.failures().report(id, name, failed);
+        }
+    }
+
+    // ---- all replicas
+
+    /** The replicas that run in this directory. */
+    Collection<PartitionRuntime> replicas() {
+        return running.values();
+    }
+
+    Optional<PartitionRuntime> replica(PartitionId id) {
+        return Optional.ofNullable(running.get(id));
+    }
+
+    private static void tickLog(PartitionRuntime runtime, EventLoop loop) {
+        if (runtime.loop() == loop && !runtime.isStopped()) {
+            runtime.tickLog();
+        }
+    }
+
+    /** Writes the checkpoints of all replicas; to be called every few seconds. */
+    public CompletableFuture<Void> checkpoint() {
+        return checkpoints.write();
+    }
+
+    CompletableFuture<Void> onDirectory(Runnable task) {
+        return CompletableFuture.runAsync(task, storage);
+    }
+
+    /** Runs a write on the storage thread. Fails with {@link ClosedException} if the directory is closed. */
+    CompletableFuture<Void> write(FileIoTask.Step step) {
+        return FileIoTask.execute(storage, () -> {
+            requireOpen();
+            step.run();
+        });
+    }
+
+    private void requireOpen() throws ClosedException {
+        if (isClosed) {
+            throw new ClosedException(directory);
+        }
+    }
+
+    private void unlessClosed(Runnable task) {
+        storage.execute(() -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
+    }
+
+    // ---- shutdown
+
+    /** Stops the replicas of a failed directory. Only the failure marker is still written. */
+    CompletableFuture<Void> abandon(IOException cause) {
+        return FileIoTask.execute(storage, () -> {
+            if (!DiskFault.isPermissionDenied(cause)) {
+                directory.markFailed();
+            }
+            close().forEach(PartitionLog::abandon);
+            withOpenLogs().forEach(this::discard);
+        });
+    }
+
+    private List<PartitionRuntime> withOpenLogs() {
+        return Stream.concat(running.values().stream(), releasing.stream()).toList();
+    }
+
+    /** Returns the open logs on which no replica runs. */
+    private List<PartitionLog> close() {
+        isClosed = true;
+        purger.end();
+        List<PartitionLog> idle = List.copyOf(recovered.values());
+        recovered.clear();
+        return idle;
+    }
+
+    /** Stops every replica, flushes and closes the logs, and writes their last checkpoints. */
+    public CompletableFuture<Void> closeLogs() {
+        Map<TopicPartition, LogDirectory.Checkpoint> points = new ConcurrentHashMap<>();
+        return FileIoTask.supply(storage, () -> closeAll(points))
+                .thenCompose(Function.identity())
+                .thenCompose(closed -> FileIoTask.execute(storage, () -> directory.checkpoint(points)));
+    }
+
+    private CompletableFuture<Void> closeAll(Map<TopicPartition, LogDirectory.Checkpoint> points) throws IOException {
+        requireOpen();
+        List<FileIoTask.Step> closings = new ArrayList<>();
+        close().forEach(log -> closings.add(() -> points.put(log.name(), closeIdle(log))));
+        // No file may be deleted once the directory is unlocked.
+        List<CompletableFuture<Void>> stops = new ArrayList<>(List.of(purger.end()));
+        for (PartitionRuntime runtime : withOpenLogs()) {
+            stops.add(unregisterAndStop(runtime));
+            closings.add(
+                    () -> points.put(runtime.topicPartition(), runtime.storage().closeLog()));
+        }
+        return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
+                .thenCompose(stopped -> ParallelLogTaskRunner.run(round("closed"), closings, FileIoTask.Step::run));
+    }
+
+    /** Closes a log without a running replica, and returns its checkpoint, which recovery may have changed. */
+    private LogDirectory.Checkpoint closeIdle(PartitionLog log) throws IOException {
+        long highWatermark = directory.checkpointedHighWatermark(log.name());
+        log.closeCleanly();
+        return new LogDirectory.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
+    }
+
+    /** Marks a clean shutdown after {@link #closeLogs}, so that the next startup skips log recovery. */
+    public CompletableFuture<Void> markClean() {
+        return FileIoTask.execute(storage, () -> {
+            if (!hasUnflushedLog) {
+                directory.closeCleanly();
+            }
+        });
+    }
+}

@@ -1,0 +1,154 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.cluster.LostReplicaFinder;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.NonOverlappingTask;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the broker's open log directories with their replicas, and handles their failures. A failed directory takes its
+ * replicas offline; if it was the last, the broker exits. Thread-safe once all directories are added.
+ */
+public final class LogDirectoryRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(LogDirectoryRegistry.class);
+    /** How long an exiting broker waits for the failure marker to be written, since the disk may hang. */
+    private static final long MARK_MS_MAX = 2_000;
+
+    /** A directory with its replicas. */
+    public record Host(LockedLogDirectory storage, DirectoryReplicaHost replicas, DiskBudget diskBudget) {
+        DirectoryId id() {
+            return storage.directoryId();
+        }
+    }
+
+    /** A write to a directory. */
+    @FunctionalInterface
+    public interface DirectoryWrite {
+        void run(LockedLogDirectory storage) throws IOException;
+    }
+
+    private final EventLoop loop;
+    private final LockedLogDirectories storages;
+    private final Consumer<Throwable> fatal;
+    private final Map<DirectoryId, Host> hosts = new LinkedHashMap<>();
+    private final Map<DirectoryId, Runnable> checkpoints = new LinkedHashMap<>();
+
+    /** Creates an empty registry. */
+    public LogDirectoryRegistry(EventLoop loop, LockedLogDirectories storages, Consumer<Throwable> fatal) {
+        this.loop = loop;
+        this.storages = storages;
+        this.fatal = fatal;
+    }
+
+    /** Adds a directory. Must be called before any other method. */
+    public void add(Host host) {
+        hosts.put(host.id(), host);
+        checkpoints.put(host.id(), new NonOverlappingTask(() -> host.replicas().checkpoint()));
+    }
+
+    /** Returns all opened directories, including those that have failed. */
+    Collection<Host> all() {
+        return hosts.values();
+    }
+
+    /** Returns the directory with this id, or empty if it could not be opened. */
+    Optional<Host> find(DirectoryId id) {
+        return Optional.ofNullable(hosts.get(id));
+    }
+
+    List<Host> usable() {
+        return hosts.values().stream()
+                .filter(host -> storages.isUsable(host.id()))
+                .toList();
+    }
+
+    Set<DirectoryId> failed() {
+        return storages.failed();
+    }
+
+    /** The running replicas of each directory, as views that stay current. */
+    public List<Collection<PartitionRuntime>> replicasByDirectory() {
+        return hosts.values().stream().map(host -> host.replicas().replicas()).toList();
+    }
+
+    /** The directories that refuse records as their disks are full. */
+    public List<Host> full() {
+        return usable().stream().filter(host -> host.diskBudget().isFull()).toList();
+    }
+
+    /** Reserves this many bytes on each disk, which records may not use. */
+    public void withhold(long bytes) {
+        hosts.values().forEach(host -> host.diskBudget().withhold(bytes));
+    }
+
+    /** Returns the replicas that may lack records after this broker's startup. */
+    public List<LostReplica> losses(ClusterImage image, BrokerId self, Map<DirectoryId, RecoveredLogs> found) {
+        List<LostReplicaFinder.Directory> directories = usable().stream()
+                .map(host -> found.get(host.id()).inventory(host.storage(), image))
+                .toList();
+        return LostReplicaFinder.find(image, self, directories, storages.isComplete());
+    }
+
+    /** Records a registration in each usable directory; one that cannot be written to fails. */
+    public CompletableFuture<Void> onEach(DirectoryWrite recording) {
+        return forEachUsable(host -> host.replicas()
+                .write(() -> {
+                    try {
+                        recording.run(host.storage());
+                    } catch (IOException failed) {
+                        fail(host.id(), "the registration", failed);
+                    }
+                })
+                .exceptionally(closedMeanwhile -> null));
+    }
+
+    CompletableFuture<Void> forEachUsable(Function<Host, CompletableFuture<?>> work) {
+        return CompletableFuture.allOf(usable().stream().map(work).toArray(CompletableFuture[]::new));
+    }
+
+    /** Writes the checkpoints of all directories that have finished their last ones. Loop only. */
+    public void checkpoint() {
+        usable().forEach(host -> checkpoints.get(host.id()).run());
+    }
+
+    /** Takes a directory offline until the broker restarts. */
+    void fail(DirectoryId id, String what, IOException cause) {
+        if (cause instanceof DirectoryReplicaHost.ClosedException || !storages.fail(id)) {
+            return;
+        }
+        Host host = hosts.get(id);
+        LOG.error(
+                "{}: log directory {} has failed, its replicas are offline: {}",
+                what,
+                host.storage(),
+                DiskFault.describe(cause));
+        LOG.debug("{}: where it failed", host.storage(), cause);
+        CompletableFuture<Void> marked = host.replicas().abandon(cause);
+        if (storages.usable().isEmpty()) {
+            loop.schedule(MARK_MS_MAX, () -> marked.complete(null));
+            FileIoTask.then(
+                    marked,
+                    loop,
+                    () -> fatal.accept(
+                            new LastDirectoryFailedException(host.storage().toString(), cause)));
+        }
+    }
+}

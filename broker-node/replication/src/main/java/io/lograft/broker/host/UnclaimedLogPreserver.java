@@ -1,0 +1,151 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.log.DamagedLogStore;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.io.DirectoryNameTruncator;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
+import io.lograft.broker.log.move.FutureReplicas;
+import io.lograft.metadata.codec.MetadataCommandSplitter;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.control.RestoredReplicaAdopter;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.SealedNames;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * After the metadata is restored from a backup, preserves local logs that it does not list, and damaged logs. A broker
+ * normally deletes unlisted logs, but here one may be the only copy of a topic created since the backup.
+ */
+public final class UnclaimedLogPreserver {
+    private static final Logger LOG = LoggerFactory.getLogger(UnclaimedLogPreserver.class);
+    private static final String IS_DAMAGED = "is damaged, and may still have records that the other replicas lack";
+
+    private UnclaimedLogPreserver() {}
+
+    /**
+     * Returns the commands that add logs to the restored metadata if they have moved here since the backup. Those logs
+     * then count as claimed.
+     */
+    public static List<MetadataCommand> adoptions(
+            Map<DirectoryId, RecoveredLogs> found, ClusterImage image, BrokerId self) {
+        List<MetadataCommand> commands = new ArrayList<>();
+        for (DirectoryId directory : image.broker(self)
+                .filter(own -> !own.isLive())
+                .map(own -> own.directories().usable())
+                .orElse(List.of())) {
+            List<LostReplica> moved = new ArrayList<>();
+            logsOf(found, directory).forEach((id, log) -> {
+                boolean hasMoved = image.hostedPartition(id)
+                        .filter(partition -> RestoredReplicaAdopter.acceptsAdoption(image, partition))
+                        .filter(partition -> partition
+                                .replica(self)
+                                .map(known -> logsOf(found, known.directory()).get(id))
+                                .isEmpty())
+                        .isPresent();
+                boolean hasItsName = image.nameOf(id).equals(log.name().toString())
+                        || SealedNames.belongsTo(log.name().topic(), id.topic());
+                if (hasMoved && hasItsName) {
+                    moved.add(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
+                }
+            });
+            Function<List<LostReplica>, MetadataCommand> command = part ->
+                    new MetadataCommand.RestoreFromStorage(new RestoreStep.AdoptReplicas(self, directory, part));
+            MetadataCommandSplitter.of(moved, command).stream()
+                    .filter(part -> !part.isEmpty())
+                    .map(command)
+                    .forEach(commands::add);
+        }
+        return commands;
+    }
+
+    private static Map<PartitionId, PartitionLog> logsOf(Map<DirectoryId, RecoveredLogs> found, DirectoryId directory) {
+        return found.containsKey(directory) ? found.get(directory).logs() : Map.of();
+    }
+
+    /**
+     * Hard-links the files of unclaimed and damaged logs below {@code unclaimed/}. Runs on the storage thread, before
+     * the broker is unfenced.
+     */
+    public static void keep(LockedLogDirectory storage, RecoveredLogs found, ClusterImage image, BrokerId self)
+            throws IOException {
+        String place = "unclaimed/" + image.index();
+        Set<TopicPartition> damaged = new TreeSet<>(found.damaged());
+        for (Map.Entry<String, PartitionId> log : logsIn(storage.directory()).entrySet()) {
+            boolean isClaimed = image.hostedPartition(log.getValue())
+                    .flatMap(partition -> partition.replica(self))
+                    .filter(replica -> replica.directory().equals(storage.directoryId()))
+                    .isPresent();
+            if (!isClaimed) {
+                link(storage, log.getKey(), place, log.getKey(), "is not in the restored metadata");
+                damaged.removeIf(name -> name.toString().equals(log.getKey()));
+            }
+        }
+        // The election after a restore may choose a replica that has fewer records than a damaged one.
+        for (TopicPartition name : damaged) {
+            String keptName = DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + DamagedLogStore.SUFFIX);
+            link(storage, name.toString(), place, keptName, IS_DAMAGED);
+        }
+        for (String name :
+                new DamagedLogStore(storage.directory().store()).list().keySet()) {
+            link(storage, name, place, name, IS_DAMAGED);
+        }
+    }
+
+    /**
+     * Returns the logs by directory name. Includes complete copies from directory moves, which may be all that is left
+     * of a replica.
+     */
+    private static Map<String, PartitionId> logsIn(LogDirectory directory) throws IOException {
+        Map<String, PartitionId> logs = new TreeMap<>();
+        new FutureReplicas(directory.store())
+                .list()
+                .forEach((id, name) -> logs.put(FutureReplicas.directoryName(name, id.topic()), id));
+        directory
+                .partitions()
+                .forEach((name, topic) -> logs.put(name.toString(), new PartitionId(topic, name.partition())));
+        return logs;
+    }
+
+    private static void link(LockedLogDirectory storage, String name, String place, String keptName, String reason)
+            throws IOException {
+        FileStore store = storage.directory().store();
+        String kept = place + "/" + keptName;
+        for (String directory : List.of("unclaimed", place, kept)) {
+            if (!store.exists(directory)) {
+                store.createDirectory(directory);
+            }
+        }
+        List<String> files = store.list(name);
+        for (String file : files) {
+            if (!LogDirectory.isLeftover(file) && !store.isDirectory(name + "/" + file)) {
+                storage.disk().link(name + "/" + file, kept + "/" + file);
+            }
+        }
+        // A log that could not be opened still has its marks, and its newest records may be only in the journal.
+        for (JournaledSegmentMark mark : JournaledSegmentMark.among(files)) {
+            String journal = mark.journal().fileName();
+            storage.disk().link(journal, place + "/" + journal);
+        }
+        for (String directory : List.of(kept, place, "unclaimed", "")) {
+            store.syncDirectory(directory);
+        }
+        LOG.warn("{}: this log {}; it is kept in {}/{}", name, reason, storage.disk(), kept);
+    }
+}

@@ -1,0 +1,33 @@
+package io.lograft.broker.replica.runtime;
+
+/**
+ * Allows one background task at a time to use a log's files, and delays closing the log until it ends. Owned by:
+ * partition loop.
+ */
+final class BackgroundLogTaskGuard {
+    private boolean isRunning;
+    /** Null until the replica stops. */
+    private Runnable whenIdle;
+
+    boolean mayBegin() {
+        return !isRunning && whenIdle == null;
+    }
+
+    void begin() {
+        isRunning = true;
+    }
+
+    void end() {
+        isRunning = false;
+        if (whenIdle != null) {
+            whenIdle.run();
+        }
+    }
+
+    void stop(Runnable then) {
+        whenIdle = then;
+        if (!isRunning) {
+            then.run();
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.journal.WriteAheadJournal;
+import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The state shared by a log directory's replicas on one partition loop, which batches their output. After each batch of
+ * loop tasks, it ends the turns of the partitions that had events, submits their flush rounds to the journal, and
+ * flushes their streams. Owned by: its loop, except for {@link #loop}.
+ */
+public final class PartitionLoopContext {
+    private final EventLoop loop;
+    private final RetentionSchedule retention;
+    private final Consumer<PartitionId> recorder;
+    private final JournalDriver journal;
+    private final List<JournalDriver.Round> journalRounds = new ArrayList<>();
+    private final Set<BufferedMessageSender> touchedStreams = new LinkedHashSet<>();
+    private List<PartitionRuntime> touchedPartitions = new ArrayList<>();
+    private List<PartitionRuntime> spare = new ArrayList<>();
+
+    /** {@code recorder} has the log start of a partition written to the disk soon, and may be called by any thread. */
+    public PartitionLoopContext(
+            EventLoop loop, RetentionSchedule retention, Consumer<PartitionId> recorder, JournalDriver journal) {
+        this.journal = journal;
+        this.loop = loop;
+        this.retention = retention;
+        this.recorder = recorder;
+        loop.afterEachBatch(this::endBatch);
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    RetentionSchedule retention() {
+        return retention;
+    }
+
+    /** Schedules a checkpoint of the partition's new log start. */
+    void logStartMoved(PartitionId partition) {
+        recorder.accept(partition);
+    }
+
+    /** The partition has had events; its turn ends with the batch. Called once a turn by each partition. */
+    void touched(PartitionRuntime partition) {
+        touchedPartitions.add(partition);
+    }
+
+    /** The stream has something to flush. */
+    void touched(BufferedMessageSender stream) {
+        touchedStreams.add(stream);
+    }
+
+    /** The journal of the partitions' directory, if they may use it. */
+    Optional<WriteAheadJournal> journal() {
+        return journal.usable();
+    }
+
+    /** The round goes to the journal at the end of the batch. */
+    void toJournal(JournalDriver.Round round) {
+        journalRounds.add(round);
+    }
+
+    private void endBatch() {
+        while (!touchedPartitions.isEmpty()) {
+            List<PartitionRuntime> ending = touchedPartitions;
+            touchedPartitions = spare;
+            for (PartitionRuntime partition : ending) {
+                partition.endTurn();
+            }
+            ending.clear();
+            spare = ending;
+        }
+        if (!journalRounds.isEmpty()) {
+            journal.add(journalRounds);
+            loop.sendTogether(journal::startIfNeeded);
+            journalRounds.clear();
+        }
+        if (!touchedStreams.isEmpty()) {
+            touchedStreams.forEach(stream -> loop.sendTogether(stream::flush));
+            touchedStreams.clear();
+        }
+    }
+}

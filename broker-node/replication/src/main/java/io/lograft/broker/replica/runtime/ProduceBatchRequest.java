@@ -1,0 +1,147 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.SentSequences;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/**
+ * A request to append one record batch to a partition.
+ *
+ * @param batch a validated batch; the partition takes ownership, and writes the offset and epoch into it
+ * @param header the batch's header, as sent
+ * @param arrivedNs {@link System#nanoTime} when the batch arrived
+ * @param timeoutMs how long to wait for acks=all
+ * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
+ * @param sequences the sequence information sent with the batch
+ * @param atOffset the required offset of a batch copied from another log, which also keeps its timestamps;
+ *     {@link ReplicaEvent.Produced#AT_LOG_END} for a new batch
+ * @param transaction null for a non-transactional batch
+ * @param reply called exactly once, on the partition's loop; must only buffer the response
+ * @param stream flushed at the end of the loop's batch after a reply
+ */
+public record ProduceBatchRequest(
+        ByteBuffer batch,
+        BatchHeader header,
+        RequiredAcks acks,
+        long arrivedNs,
+        long timeoutMs,
+        int clientLeaderEpoch,
+        SentSequences sequences,
+        long atOffset,
+        TransactionalWrite transaction,
+        Reply reply,
+        BufferedMessageSender stream) {
+    private static final long MARKER_TIMEOUT_MS = 5_000;
+    private static final BufferedMessageSender NO_STREAM = () -> {};
+
+    /** A batch that belongs to no transaction. */
+    public ProduceBatchRequest(
+            ByteBuffer batch,
+            BatchHeader header,
+            RequiredAcks acks,
+            long arrivedNs,
+            long timeoutMs,
+            int clientLeaderEpoch,
+            SentSequences sequences,
+            long atOffset,
+            Reply reply,
+            BufferedMessageSender stream) {
+        this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, sequences, atOffset, null, reply, stream);
+    }
+
+    /** Creates a request for a non-transactional batch that is appended at the log end. */
+    public ProduceBatchRequest(
+            ByteBuffer batch,
+            BatchHeader header,
+            RequiredAcks acks,
+            long arrivedNs,
+            long timeoutMs,
+            int clientLeaderEpoch,
+            SentSequences sequences,
+            Reply reply,
+            BufferedMessageSender stream) {
+        this(
+                batch,
+                header,
+                acks,
+                arrivedNs,
+                timeoutMs,
+                clientLeaderEpoch,
+                sequences,
+                ReplicaEvent.Produced.AT_LOG_END,
+                reply,
+                stream);
+    }
+
+    /** Creates a request for a batch that was sent without additional sequence information. */
+    public ProduceBatchRequest(
+            ByteBuffer batch,
+            BatchHeader header,
+            RequiredAcks acks,
+            long arrivedNs,
+            long timeoutMs,
+            int clientLeaderEpoch,
+            Reply reply,
+            BufferedMessageSender stream) {
+        this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, SentSequences.NONE, reply, stream);
+    }
+
+    /** Creates a request to append a transaction marker. {@code write} identifies its origin. */
+    static ProduceBatchRequest ofMarker(
+            TransactionalWrite write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {
+        ByteBuffer batch = decision.marker().toBatch(wallMs);
+        return new ProduceBatchRequest(
+                batch,
+                RecordBatch.at(batch, 0).header(),
+                RequiredAcks.ALL,
+                System.nanoTime(),
+                MARKER_TIMEOUT_MS,
+                -1,
+                SentSequences.NONE,
+                ReplicaEvent.Produced.AT_LOG_END,
+                write,
+                (outcome, logAppendTimeMs) -> reply.accept(outcome),
+                NO_STREAM);
+    }
+
+    /**
+     * Returns a copy with its own buffer and no callback, because responding to the client releases the original's
+     * memory.
+     */
+    ProduceBatchRequest withoutClient() {
+        ByteBuffer copy =
+                ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+        return new ProduceBatchRequest(
+                copy,
+                header,
+                acks,
+                arrivedNs,
+                timeoutMs,
+                clientLeaderEpoch,
+                sequences,
+                atOffset,
+                transaction,
+                (outcome, logAppendTimeMs) -> {},
+                NO_STREAM);
+    }
+
+    /** True for a batch of another log, which keeps its offset and its times. */
+    boolean isOfOtherLog() {
+        return atOffset != ReplicaEvent.Produced.AT_LOG_END;
+    }
+
+    /** Receives the result of the request. */
+    @FunctionalInterface
+    public interface Reply {
+        /** Reports the result. {@code logAppendTimeMs} is -1 unless the broker has timestamped the records. */
+        void complete(ProduceOutcome outcome, long logAppendTimeMs);
+    }
+}

@@ -1,0 +1,83 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.CorruptLogException;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+
+/**
+ * The broker components that a replica's runtime uses besides its log.
+ *
+ * @param followers the streams from followers
+ * @param leaders the streams to leaders
+ * @param threads the I/O threads of the replica's disk
+ * @param diskBudget the free space of the replica's disk
+ */
+public record ReplicaDependencies(
+        ReplicationServer followers,
+        LeaderConnections leaders,
+        ReplicaControllerPort proposals,
+        DiskThreads threads,
+        StorageFailures failures,
+        DiskBudget diskBudget,
+        BrokerMetrics metrics,
+        TransactionCoordinatorPort coordinators) {
+
+    /** Creates the dependencies for replicas without transactions. */
+    public ReplicaDependencies(
+            ReplicationServer followers,
+            LeaderConnections leaders,
+            ReplicaControllerPort proposals,
+            Executor flushThreads,
+            StorageFailures failures,
+            DiskBudget diskBudget,
+            BrokerMetrics metrics) {
+        this(
+                followers,
+                leaders,
+                proposals,
+                DiskThreads.sharing(flushThreads),
+                failures,
+                diskBudget,
+                metrics,
+                new TransactionCoordinatorPort());
+    }
+
+    /** Where flush rounds run. */
+    Executor flushThreads() {
+        return threads.flushes();
+    }
+
+    /** Takes reports of failed files. Any thread. */
+    public interface StorageFailures {
+        /** The directory has failed, and is not used again. */
+        void failed(String what, IOException cause);
+
+        /** Reports that one replica's files are corrupt or unusable, while the rest of the directory is intact. */
+        void damaged(PartitionId partition, TopicPartition name, IOException damage);
+
+        /** Reports a failed file operation as a damaged replica or a failed directory, depending on its cause. */
+        default void report(PartitionId partition, TopicPartition name, IOException failure) {
+            if (isOfOneReplica(failure)) {
+                damaged(partition, name, failure);
+            } else {
+                failed(name.toString(), failure);
+            }
+        }
+
+        /** Reports a failed read that will be retried. By default this calls {@link #report}. */
+        default void readFailed(PartitionId partition, TopicPartition name, IOException failure) {
+            report(partition, name, failure);
+        }
+
+        /** Returns true if the failure affects only one replica, not the whole directory. */
+        static boolean isOfOneReplica(IOException failure) {
+            return failure instanceof CorruptLogException || DiskFault.of(failure) == DiskFault.FILE;
+        }
+    }
+}

@@ -1,0 +1,456 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.AppendResult;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.retention.LeaderLogSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.validation.TopicWriteBan;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchRewriter;
+import io.lograft.record.TransactionMarker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects one replica to remote storage. It describes the log to the uploader, and holds delete-records requests until
+ * the quorum has committed the new start. It also delays the replica's leadership while its log lacks uploaded records
+ * or transaction outcomes, or ends below the floor of its {@link OffsetGaps}.
+ *
+ * <p>Owned by: partition loop, except for the public methods, which any thread may call.
+ */
+public final class ReplicaRemoteStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRemoteStorage.class);
+
+    /** How long a new leader waits for the uploaded producers before it leads without them. */
+    static final long PRODUCERS_WAIT_MS = 30_000;
+
+    private static final int DELETIONS_MAX = 1_000;
+
+    private record WaitingDeletion(
+            long beforeOffset, long deadlineMs, Consumer<ReplicaEffect.CompleteDeletion> callback) {}
+
+    private final ReplicaContext partition;
+    private final PartitionReplica replica;
+    private final ReplicaRequestTracker requests;
+    private final FlushDriver flushes;
+    private final RetentionCheck retention;
+    private final List<WaitingDeletion> deletions = new ArrayList<>(0);
+    private volatile RemoteLogSpec spec = RemoteLogSpec.NONE;
+    private volatile OffsetGaps gaps = OffsetGaps.NONE;
+    private CleanupConfig cleanup;
+    private boolean isStopped;
+
+    /** A mirror copies its gaps, and may still lack the records before them. */
+    private boolean isMirrored;
+
+    /** The configuration in which this replica is to lead, while it may not yet; else null. */
+    private volatile PartitionConfiguration pendingLeadership;
+
+    private long pendingSinceMs;
+
+    /** The last leader epoch for which the outcomes of uploaded transactions were looked up, or given up. */
+    private int outcomesEpoch = -1;
+
+    /** The greatest offset of {@link #advanceStart} in this leadership. */
+    private long wantedStartOffset;
+
+    ReplicaRemoteStorage(
+            ReplicaContext partition,
+            PartitionReplica replica,
+            ReplicaRequestTracker requests,
+            FlushDriver flushes,
+            RetentionCheck retention) {
+        this.retention = retention;
+        this.partition = partition;
+        this.replica = replica;
+        this.requests = requests;
+        this.flushes = flushes;
+    }
+
+    /** Returns the configuration for the replica: one without a leader, if it is to lead and may not yet. */
+    PartitionConfiguration configure(ReplicaSpec newer) {
+        spec = newer.remote();
+        gaps = newer.gaps();
+        isMirrored = newer.produce().ban().filter(TopicWriteBan::isMirrored).isPresent();
+        cleanup = newer.log().cleanup();
+        partition.log().remoteChanged(spec.readable());
+        PartitionConfiguration wanted = newer.configuration();
+        if (!leads(wanted.leaderEpoch())) {
+            wantedStartOffset = 0;
+        }
+        if (!wanted.isLeader() || leads(wanted.leaderEpoch()) || isReadyFor(wanted.leaderEpoch())) {
+            pendingLeadership = null;
+            return wanted;
+        }
+        if (!awaits(wanted.leaderEpoch())) {
+            pendingSinceMs = partition.loop().clock().nowMs();
+            if (!hasUploadsFor(wanted.leaderEpoch())) {
+                LOG.warn(
+                        "{}: the log lacks {} that remote storage has up to offset {}; it catches up before it leads",
+                        partition.name(),
+                        lacksUploads() ? "records" : "outcomes of transactions",
+                        spec.span().endOffset());
+            }
+        }
+        pendingLeadership = wanted;
+        return wanted.withoutLeader();
+    }
+
+    private boolean leads(int leaderEpoch) {
+        return replica.isLeader() && replica.configuration().orElseThrow().leaderEpoch() == leaderEpoch;
+    }
+
+    private boolean isReadyFor(int leaderEpoch) {
+        return hasUploadsFor(leaderEpoch) && !isGapDue();
+    }
+
+    private boolean isGapDue() {
+        return !isMirrored && !lacksUploads() && partition.log().logEndOffset() < gaps.floor();
+    }
+
+    private boolean hasUploadsFor(int leaderEpoch) {
+        return !lacksUploads()
+                && (outcomesEpoch == leaderEpoch || openBelowRemoteEnd().isEmpty());
+    }
+
+    /**
+     * Returns the open transactions in the uploaded range. Uploads end at the last stable offset, so these have ended
+     * and this log has lost their markers.
+     */
+    private List<ProducerStatus> openBelowRemoteEnd() {
+        if (spec.config().mode() == TierConfig.Mode.DISCARD || !spec.span().hasRecords()) {
+            return List.of();
+        }
+        return partition.log().openTransactions().stream()
+                .filter(open -> open.openOffset() >= spec.span().startOffset()
+                        && open.openOffset() < spec.span().endOffset())
+                .toList();
+    }
+
+    /**
+     * Returns true if the local log lacks uploaded records. Those were committed, so this happens only after an unclean
+     * election or a restore.
+     */
+    public boolean lacksUploads() {
+        if (spec.config().mode() == TierConfig.Mode.DISCARD) {
+            return false;
+        }
+        PartitionLog log = partition.log();
+        long end = spec.span().endOffset();
+        int lastEpoch = spec.span().epochAt(end - 1);
+        return log.logEndOffset() < end
+                || (lastEpoch >= 0 && log.logStartOffset() < end && log.epochAt(end - 1) != lastEpoch);
+    }
+
+    /** Takes the steps that depend on the committed start or on time. */
+    void tick() {
+        long nowMs = partition.loop().clock().nowMs();
+        boolean isOverdue = !spec.isBackup() && nowMs - pendingSinceMs >= PRODUCERS_WAIT_MS;
+        if (pendingLeadership != null && isGapDue()) {
+            skipGap(pendingLeadership.leaderEpoch());
+        } else if (pendingLeadership != null && (isOverdue || !spec.span().hasRecords())) {
+            leadWithoutStore(pendingLeadership.leaderEpoch());
+        }
+        if (!deletions.isEmpty()) {
+            List<WaitingDeletion> waiting = List.copyOf(deletions);
+            deletions.clear();
+            waiting.forEach(deletion -> tryComplete(deletion, nowMs));
+        }
+    }
+
+    private void leadWithoutStore(int leaderEpoch) {
+        boolean startsOver = lacksUploads();
+        if (spec.span().hasRecords()) {
+            LOG.warn(
+                    "{}: remote storage does not answer; {}",
+                    partition.name(),
+                    startsOver
+                            ? "retries of old batches are not recognized"
+                            : "the coordinators decide about the transactions that have lost their markers");
+        }
+        if (startsOver) {
+            startOver(leaderEpoch, spec.span().endOffset(), List.of());
+        } else {
+            end(leaderEpoch, List.of());
+        }
+    }
+
+    // ---- deletions of records
+
+    /**
+     * Advances a leader's log start. For a tiered log the remote start moves first, because remote storage would
+     * otherwise get a gap.
+     */
+    void advanceStart(long offset) {
+        if (isStopped || !replica.isLeader()) {
+            return;
+        }
+        if (spec.isTiered(cleanup)) {
+            wantedStartOffset = Math.max(wantedStartOffset, Math.min(offset, replica.highWatermark()));
+        } else {
+            partition.on(new ReplicaEvent.RetentionDue(offset));
+        }
+    }
+
+    /** As {@link PartitionRuntime#deleteRecords}. */
+    void delete(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> callback) {
+        if (isStopped || cleanup == null || !spec.isTiered(cleanup)) {
+            requests.delete(beforeOffset, timeoutMs, callback);
+            return;
+        }
+        long nowMs = partition.loop().clock().nowMs();
+        switch (replica.checkEndOffset(-1)) {
+            case FetchDecision.Refused refused ->
+                callback.accept(ReplicaRequestTracker.refusedDeletion(refused.code(), refused.message()));
+            case FetchDecision.Committed bounds -> {
+                boolean isAll = beforeOffset == ReplicaEvent.DeletionRequested.UP_TO_HIGH_WATERMARK;
+                if (beforeOffset > bounds.highWatermark()) {
+                    // The replica refuses it.
+                    requests.delete(beforeOffset, timeoutMs, callback);
+                } else if (deletions.size() >= DELETIONS_MAX) {
+                    callback.accept(ReplicaRequestTracker.refusedDeletion(
+                            ErrorCode.BUSY, DELETIONS_MAX + " deletions are already waiting for remote storage"));
+                } else {
+                    tryComplete(
+                            new WaitingDeletion(
+                                    isAll ? bounds.highWatermark() : beforeOffset, nowMs + timeoutMs, callback),
+                            nowMs);
+                }
+            }
+        }
+    }
+
+    private void tryComplete(WaitingDeletion deletion, long nowMs) {
+        PartitionLog log = partition.log();
+        if (!replica.isLeader() || !spec.isTiered(cleanup) || deletion.beforeOffset() <= log.firstOffset()) {
+            requests.delete(
+                    deletion.beforeOffset(),
+                    Math.max(0, deletion.deadlineMs() - nowMs),
+                    done -> deletion.callback()
+                            .accept(new ReplicaEffect.CompleteDeletion(
+                                    done.requestId(),
+                                    done.code(),
+                                    done.message(),
+                                    done.code() == ErrorCode.NONE ? log.firstOffset() : -1)));
+        } else if (nowMs >= deletion.deadlineMs()) {
+            deletion.callback()
+                    .accept(ReplicaRequestTracker.refusedDeletion(
+                            ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
+                            "the start " + deletion.beforeOffset() + " was not recorded in remote storage in time"));
+        } else {
+            deletions.add(deletion);
+        }
+    }
+
+    void stop() {
+        isStopped = true;
+        pendingLeadership = null;
+        deletions.forEach(deletion -> requests.delete(deletion.beforeOffset(), 0, deletion.callback()));
+        deletions.clear();
+    }
+
+    public RemoteLogSpec spec() {
+        return spec;
+    }
+
+    OffsetGaps gaps() {
+        return gaps;
+    }
+
+    // ---- for the uploader
+
+    /** Returns a snapshot of the log, or empty unless the replica leads in this epoch. */
+    public CompletableFuture<Optional<LeaderLogSnapshot>> describeLog(int leaderEpoch) {
+        return CompletableFuture.supplyAsync(
+                () -> !isStopped && leads(leaderEpoch) ? Optional.of(localLog()) : Optional.empty(), partition.loop());
+    }
+
+    private LeaderLogSnapshot localLog() {
+        PartitionLog log = partition.log();
+        return new LeaderLogSnapshot(
+                log.logStartOffset(),
+                log.lastStableOffset(replica.highWatermark()),
+                replica.highWatermark(),
+                log.retained(),
+                log.compactionCheckpoint(),
+                log.compactionReach(),
+                deletions.stream().mapToLong(WaitingDeletion::beforeOffset).reduce(wantedStartOffset, Math::max),
+                cleanup,
+                spec.config(),
+                retention.isClockSound(),
+                retention.hold.heldFrom());
+    }
+
+    public long localStartOffset() {
+        return partition.log().logStartOffset();
+    }
+
+    /** True while the replica waits for {@link #startAt} or {@link #endTransactions} to lead in this epoch. */
+    public boolean awaits(int leaderEpoch) {
+        PartitionConfiguration waiting = pendingLeadership;
+        return waiting != null && waiting.leaderEpoch() == leaderEpoch;
+    }
+
+    /**
+     * Empties the log of a replica that waits to lead, and restarts it at an offset. The replica leads once its log
+     * reaches the remote end and has no open transaction below it. The result is false if it is not waiting in this
+     * epoch, or its disk is full or has failed.
+     */
+    public CompletableFuture<Boolean> startAt(int leaderEpoch, long offset, List<ProducerStates.Entry> producers) {
+        return fromLoop(() -> startOver(leaderEpoch, offset, producers));
+    }
+
+    /** Appends batches of a backup after {@link #startAt}. The result is false if they could not be appended. */
+    public CompletableFuture<Boolean> refill(int leaderEpoch, ByteBuffer batches) {
+        return fromLoop(() -> change(leaderEpoch, () -> append(batches), this::flush));
+    }
+
+    /** The transactions whose outcomes a replica waits for, once its log reaches the remote end. */
+    public CompletableFuture<List<ProducerStatus>> unendedTransactions(int leaderEpoch) {
+        return CompletableFuture.supplyAsync(
+                () -> awaits(leaderEpoch) ? openBelowRemoteEnd() : List.of(), partition.loop());
+    }
+
+    /**
+     * Appends the markers found in remote storage for {@link #unendedTransactions}, and lets the replica lead. The
+     * result is as for {@link #startAt}.
+     */
+    public CompletableFuture<Boolean> endTransactions(int leaderEpoch, List<TransactionMarker> markers) {
+        return fromLoop(() -> end(leaderEpoch, markers));
+    }
+
+    private CompletableFuture<Boolean> fromLoop(Supplier<CompletableFuture<Boolean>> change) {
+        return CompletableFuture.supplyAsync(change, partition.loop()).thenCompose(changed -> changed);
+    }
+
+    private CompletableFuture<Boolean> end(int leaderEpoch, List<TransactionMarker> markers) {
+        return change(leaderEpoch, () -> appendGap(leaderEpoch) && appendMarkers(leaderEpoch, markers), this::flush);
+    }
+
+    /** Fills the offset gap with empty batches. After a failure, the next tick retries. */
+    private void skipGap(int leaderEpoch) {
+        var unused = change(leaderEpoch, () -> appendGap(leaderEpoch), this::flush);
+    }
+
+    private boolean appendGap(int leaderEpoch) throws IOException {
+        PartitionLog log = partition.log();
+        while (isGapDue()) {
+            long first = log.logEndOffset();
+            long last = Math.min(gaps.floor(), first + Integer.MAX_VALUE) - 1;
+            ByteBuffer filler = BatchRewriter.filler(first, last, leaderEpoch);
+            log.appendWithItsTimes(
+                    filler,
+                    BatchHeader.read(filler, 0),
+                    leaderEpoch,
+                    partition.loop().clock().wallMs());
+            LOG.info(
+                    "{}: skipping the offsets {} to {}, which lost records may have had",
+                    partition.name(),
+                    first,
+                    last);
+        }
+        return true;
+    }
+
+    private boolean appendMarkers(int leaderEpoch, List<TransactionMarker> markers) throws IOException {
+        long wallMs = partition.loop().clock().wallMs();
+        for (TransactionMarker marker : markers) {
+            partition.log().appendAsLeader(marker.toBatch(wallMs), leaderEpoch, wallMs);
+            LOG.info(
+                    "{}: the transaction of producer {} is ended with {}, as in remote storage",
+                    partition.name(),
+                    marker.producerId(),
+                    marker.outcome());
+        }
+        outcomesEpoch = leaderEpoch;
+        return true;
+    }
+
+    private CompletableFuture<Boolean> startOver(int leaderEpoch, long offset, List<ProducerStates.Entry> producers) {
+        return change(
+                leaderEpoch, () -> emptyLog(offset, producers), () -> partition.on(new ReplicaEvent.LogReplaced()));
+    }
+
+    private boolean emptyLog(long offset, List<ProducerStates.Entry> producers) throws IOException {
+        // A backup may lack tombstones, so a follower with older records has to start over too.
+        partition.log().startOver(offset, spec.isBackup() ? spec.span().endOffset() : 0, producers);
+        LOG.info("{}: the log starts over at {}", partition.name(), offset);
+        partition.loopContext().logStartMoved(partition.id());
+        return true;
+    }
+
+    private boolean append(ByteBuffer batches) throws IOException {
+        if (!partition.dependencies().diskBudget().take(batches.remaining())) {
+            throw new DiskFullException("the disk is full, except for the broker's reserve", null);
+        }
+        AppendResult result = partition
+                .log()
+                .appendAsFollower(batches, partition.loop().clock().wallMs());
+        if (result instanceof AppendResult.Refused refused) {
+            LOG.error("{}: the backup does not continue the log: {}", partition.name(), refused.message());
+            return false;
+        }
+        return true;
+    }
+
+    private void flush() {
+        flushes.requestFlush();
+        flushes.startIfNeeded();
+    }
+
+    /** Changes the log of a waiting replica on a thread of its disk. {@code then} follows a success, on the loop. */
+    private CompletableFuture<Boolean> change(int leaderEpoch, ReplicaContext.DiskWork<Boolean> change, Runnable then) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        partition.onDisk(
+                () -> awaits(leaderEpoch) && replica.failure().isEmpty() && change.run(),
+                isChanged -> {
+                    if (isChanged) {
+                        then.run();
+                        leadIfReady(leaderEpoch);
+                    }
+                    result.complete(isChanged);
+                },
+                failed -> {
+                    changeFailed(failed);
+                    result.complete(false);
+                });
+        return result;
+    }
+
+    private void changeFailed(IOException failed) {
+        if (failed instanceof DiskFullException) {
+            LOG.warn("{}: no disk space to continue from remote storage: {}", partition.name(), failed.getMessage());
+        } else {
+            partition.storageFailed(failed);
+        }
+    }
+
+    private void leadIfReady(int leaderEpoch) {
+        if (isReadyFor(leaderEpoch)) {
+            PartitionConfiguration released = pendingLeadership;
+            pendingLeadership = null;
+            partition.on(new ReplicaEvent.MetadataChanged(released));
+        } else if (isGapDue()) {
+            skipGap(leaderEpoch);
+        }
+    }
+}

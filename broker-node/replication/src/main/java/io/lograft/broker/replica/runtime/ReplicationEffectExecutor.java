@@ -1,0 +1,184 @@
+package io.lograft.broker.replica.runtime;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.ReplicationStreamKind;
+import io.lograft.broker.replica.transport.BatchByteStrings;
+import io.lograft.broker.replica.transport.CatchUpReplicaLimiter;
+import io.lograft.broker.replica.transport.CatchUpSendThrottle;
+import io.lograft.broker.replica.transport.ReplicationMessageEncoder;
+import io.lograft.broker.replica.transport.ReplicationStreamToFollower;
+import io.lograft.broker.replica.transport.ReplicationStreamToLeader;
+import io.lograft.model.BrokerId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+
+/** Executes a replica's effects on the streams to its leader and its followers. Owned by: partition loop. */
+final class ReplicationEffectExecutor {
+    /** 46 MB. A larger message than a follower accepts would break its stream, with all partitions on it. */
+    private static final int PRODUCER_ENTRIES_MAX = 1_000_000;
+
+    private static final CatchUpReplicaLimiter.Permit NO_RECORDS = new CatchUpReplicaLimiter.Permit(0, 0);
+
+    private final ReplicaContext partition;
+    private final PartitionLog log;
+    private final ReplicaDependencies dependencies;
+    private final ReplicationMessageEncoder messages;
+    private final ReplicationDiskReader diskReader;
+    private final Map<BrokerId, CatchUpReplicaLimiter> rateLimiters = new HashMap<>();
+    private ReplicaSpec.Joining joining = ReplicaSpec.Joining.NONE;
+
+    /** {@code leadsIn} tells whether the replica runs, and leads in an epoch. */
+    ReplicationEffectExecutor(ReplicaContext partition, IntPredicate leadsIn) {
+        this.diskReader = new ReplicationDiskReader(partition, leadsIn);
+        this.partition = partition;
+        this.log = partition.log();
+        this.dependencies = partition.dependencies();
+        this.messages = new ReplicationMessageEncoder(partition.id());
+    }
+
+    void throttle(ReplicaSpec.Joining followers) {
+        joining = followers;
+    }
+
+    void execute(ReplicaEffect.ToPeer effect) {
+        switch (effect) {
+            case ReplicaEffect.AppendTo append -> push(append);
+            case ReplicaEffect.SendAck ack ->
+                onLeaderStream(ack.streamId()).ifPresent(stream -> stream.add(messages.encode(ack)));
+            case ReplicaEffect.SendFollow follow ->
+                onLeaderStream(follow.streamId()).ifPresent(stream -> stream.add(messages.encode(follow)));
+            case ReplicaEffect.SendUnfollow unfollow ->
+                onLeaderStream(unfollow.streamId()).ifPresent(stream -> stream.add(messages.encode(unfollow)));
+            case ReplicaEffect.SendFollowing following -> accept(following);
+            case ReplicaEffect.RefuseFollow refusal ->
+                onFollowerStream(refusal.streamId())
+                        .ifPresent(stream ->
+                                stream.add(messages.refusal(refusal.number(), refusal.code(), refusal.message())));
+            case ReplicaEffect.ConnectTo to -> dependencies.leaders().connect(to.leader(), partition.id());
+            case ReplicaEffect.DisconnectFrom from -> dependencies.leaders().disconnect(from.leader(), partition.id());
+        }
+    }
+
+    /**
+     * Returns true if the response must include producer state, which a follower that starts over cannot rebuild from
+     * the batches.
+     */
+    static boolean carriesProducers(ReplicaEffect.SendFollowing following) {
+        return following.startOver() && following.truncateTo() > 0;
+    }
+
+    private void accept(ReplicaEffect.SendFollowing following) {
+        if (carriesProducers(following)) {
+            dependencies.followers().stream(following.streamId())
+                    .ifPresent(stream -> acceptWithProducers(stream, following));
+        } else {
+            onFollowerStream(following.streamId())
+                    .ifPresent(stream -> stream.add(messages.encode(following, ByteString.EMPTY)));
+        }
+    }
+
+    /**
+     * Sends the response to Follow with a producer snapshot. Runs on a disk thread; see
+     * {@link BlockingEffectOffloader}.
+     */
+    private void acceptWithProducers(ReplicationStreamToFollower stream, ReplicaEffect.SendFollowing following) {
+        try {
+            byte[] producers = ProducerSnapshot.encode(
+                    ProducerStates.newest(log.producersBelow(following.truncateTo()), PRODUCER_ENTRIES_MAX));
+            stream.add(messages.encode(following, ByteString.copyFrom(producers)));
+            stream.flush();
+        } catch (IOException failed) {
+            partition.loop().execute(() -> partition.storageFailed(failed));
+        }
+    }
+
+    private void push(ReplicaEffect.AppendTo append) {
+        ReplicationStreamToFollower stream =
+                dependencies.followers().stream(append.streamId()).orElse(null);
+        if (stream == null || !stream.isReadyFor(partition.id())) {
+            diskReader.notSent(append);
+            return;
+        }
+        CatchUpReplicaLimiter.Permit permit = append.maxBytes() > 0 ? acquirePermit(append, stream) : NO_RECORDS;
+        Consumer<LogReadResult.Batches> send = batches -> send(append, stream, batches, permit.waitMs());
+        if (permit.bytes() == 0) {
+            send.accept(new LogReadResult.Batches(List.of(), append.fromOffset(), 0));
+        } else {
+            log.readFromMemory(append.fromOffset(), permit.bytes())
+                    .ifPresentOrElse(send, () -> diskReader.begin(append, stream, permit.bytes(), send));
+        }
+    }
+
+    private void send(
+            ReplicaEffect.AppendTo append,
+            ReplicationStreamToFollower stream,
+            LogReadResult.Batches batches,
+            long waitMs) {
+        partition.loopContext().touched(stream);
+        stream.add(messages.encode(append, BatchByteStrings.of(batches.slices())));
+        if (rateLimiters.containsKey(append.follower())) {
+            rateLimiters.get(append.follower()).sent(batches.sizeBytes());
+        }
+        partition.on(new ReplicaEvent.Sent(
+                append.follower(),
+                append.streamId(),
+                append.number(),
+                batches.nextOffset(),
+                batches.sizeBytes(),
+                waitMs == 0));
+        if (waitMs > 0) {
+            ReplicaEvent ready = new ReplicaEvent.FollowerStreamReady(append.follower(), append.streamId());
+            partition.loop().schedule(waitMs, () -> partition.on(ready));
+        }
+    }
+
+    /** How much the follower may get now. Only one that catches up is throttled. */
+    private CatchUpReplicaLimiter.Permit acquirePermit(
+            ReplicaEffect.AppendTo append, ReplicationStreamToFollower stream) {
+        CatchUpSendThrottle throttle = dependencies.followers().throttle();
+        long reassignmentRate = joining.replicas().contains(append.follower()) ? joining.bytesPerSecond() : 0;
+        if (reassignmentRate == 0 && (stream.kind() != ReplicationStreamKind.CATCH_UP || !throttle.limitsAllCopies())) {
+            rateLimiters.remove(append.follower());
+            return new CatchUpReplicaLimiter.Permit(append.maxBytes(), 0);
+        }
+        return rateLimiters
+                .computeIfAbsent(append.follower(), follower -> new CatchUpReplicaLimiter(throttle))
+                .acquire(
+                        new CatchUpSendThrottle.Limits(append.follower(), reassignmentRate, stream.grant()),
+                        Math.clamp(bytesFrom(append.fromOffset()), 1, append.maxBytes()),
+                        log.sizeBytes(),
+                        partition.loop().clock().nowMs());
+    }
+
+    /**
+     * Estimates the log's size from this offset on, so that a follower that lacks little does not reserve a whole
+     * message.
+     */
+    private long bytesFrom(long offset) {
+        double share = (double) (log.logEndOffset() - offset) / Math.max(1, log.logEndOffset() - log.firstOffset());
+        return (long) Math.ceil(share * log.sizeBytes());
+    }
+
+    private Optional<ReplicationStreamToFollower> onFollowerStream(long streamId) {
+        Optional<ReplicationStreamToFollower> stream = dependencies.followers().stream(streamId);
+        stream.ifPresent(partition.loopContext()::touched);
+        return stream;
+    }
+
+    private Optional<ReplicationStreamToLeader> onLeaderStream(long streamId) {
+        Optional<ReplicationStreamToLeader> stream = dependencies.leaders().stream(streamId);
+        stream.ifPresent(partition.loopContext()::touched);
+        return stream;
+    }
+}

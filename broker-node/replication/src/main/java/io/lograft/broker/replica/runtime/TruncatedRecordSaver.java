@@ -1,0 +1,93 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.replica.PartitionConfiguration;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves a copy of the records that a follower must truncate after an unclean election. They may have been acknowledged,
+ * and this may be their last copy. A disk thread saves them while the follower backs off and sends Follow again. Owned
+ * by: partition loop.
+ */
+final class TruncatedRecordSaver {
+    private static final Logger LOG = LoggerFactory.getLogger(TruncatedRecordSaver.class);
+
+    /** An offset and an epoch identify the end of a log. */
+    private record Dropped(long fromOffset, long endOffset, int lastEpoch) {}
+
+    private final ReplicaContext partition;
+    private int lastUncleanEpoch = -1;
+    private boolean isSaving;
+    private boolean isStopped;
+    /** The last range that was saved, or skipped for lack of space; null if there is none. */
+    private Dropped released;
+
+    TruncatedRecordSaver(ReplicaContext partition) {
+        this.partition = partition;
+    }
+
+    void configure(PartitionConfiguration configuration) {
+        lastUncleanEpoch = configuration.lastUncleanEpoch();
+    }
+
+    /** True if the log may drop its records from this offset on. Otherwise they are being saved. */
+    boolean release(long offset) {
+        if (isSaving) {
+            return false;
+        }
+        PartitionLog log = partition.log();
+        Dropped dropped = new Dropped(Math.max(offset, log.logStartOffset()), log.logEndOffset(), log.lastEpoch());
+        if (dropped.fromOffset() >= dropped.endOffset()
+                || dropped.lastEpoch() >= lastUncleanEpoch
+                || dropped.equals(released)) {
+            return true;
+        }
+        isSaving = true;
+        partition.loop().execute(() -> beginSaving(dropped));
+        return false;
+    }
+
+    /** Starts saving with exclusive use of the log, so that neither retention nor compaction changes the files. */
+    private void beginSaving(Dropped dropped) {
+        if (!isStopped) {
+            partition.loop().lendLog(() -> save(dropped), mayGo -> {
+                isSaving = false;
+                released = mayGo ? dropped : null;
+            });
+        }
+    }
+
+    /**
+     * Saves the records, and returns true if they may be dropped. On a full disk they are dropped unsaved, because the
+     * partition may need this replica to accept writes.
+     */
+    private boolean save(Dropped dropped) {
+        String what = partition.name() + ": an unclean election has given up the offsets " + dropped.fromOffset()
+                + " to " + (dropped.endOffset() - 1);
+        try {
+            String kept = partition.log().archiveFrom(dropped.fromOffset());
+            LOG.warn("{}; they are kept in the folder {} until you delete it", what, kept);
+            return true;
+        } catch (DiskFullException full) {
+            LOG.error("{}, which cannot be kept: {}", what, full.getMessage());
+            return true;
+        } catch (IOException failed) {
+            partition.loop().execute(() -> {
+                if (!isStopped) {
+                    partition.report(failed);
+                }
+            });
+            LOG.warn("{}, which cannot be saved now: {}", what, DiskFault.describe(failed));
+            return false;
+        }
+    }
+
+    /** Stops saving and reporting failures, because the files may now be closed or deleted. */
+    void stop() {
+        isStopped = true;
+    }
+}

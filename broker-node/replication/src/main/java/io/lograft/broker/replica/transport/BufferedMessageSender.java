@@ -1,0 +1,8 @@
+package io.lograft.broker.replica.transport;
+
+/** A stream that buffers outgoing messages, and sends them together when it is flushed. Thread-safe. */
+public interface BufferedMessageSender {
+
+    /** Sends the buffered messages, if any. */
+    void flush();
+}

@@ -1,0 +1,129 @@
+package io.lograft.broker.replica.transport;
+
+import io.lograft.model.BrokerId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Limits the rate at which this broker sends records to replicas that are catching up. Bytes are reserved before they
+ * are sent, and reservations are served in order. Thread-safe.
+ *
+ * <p>Reassignments that specify the same throttle share that rate. All other catch-up traffic must fit into both this
+ * broker's rate and the rate that its receiver grants.
+ */
+public final class CatchUpSendThrottle {
+    /** A message of less is not worth its overhead. */
+    private static final int MESSAGE_BYTES_MIN = 16 << 10;
+
+    private static final int MESSAGES_PER_SECOND = 10;
+
+    private final RateQueue sender = new RateQueue();
+    private final Map<BrokerId, RateQueue> receivers = new HashMap<>();
+    private final Map<Long, RateQueue> byReassignmentRate = new HashMap<>();
+    private volatile long bytesPerSecond;
+    private double slowdown = 1;
+    private long reservedBytes;
+
+    /**
+     * The limits of one copy.
+     *
+     * @param reassignmentRate the throttle of its reassignment; 0 for none
+     * @param grant what its receiver takes from this broker
+     */
+    public record Limits(BrokerId receiver, long reassignmentRate, CatchUpRateGrant grant) {}
+
+    /** Bytes that may be sent once all earlier bytes in their queues are served. */
+    record Reservation(long reassignmentRate, long bytes, Map<RateQueue, Double> positions) {}
+
+    /** A queue of bytes that is served at a rate. Time in which it is empty is not saved up. */
+    static final class RateQueue {
+        private double bytesPerSecond = 1;
+        private double queuedBytes;
+        private double servedBytes;
+        private long servedMs;
+
+        private void serve(long nowMs) {
+            servedBytes = Math.min(queuedBytes, servedBytes + Math.max(0, nowMs - servedMs) * bytesPerSecond / 1_000);
+            servedMs = Math.max(servedMs, nowMs);
+        }
+
+        private double join(long bytes, double rate, long nowMs) {
+            serve(nowMs);
+            bytesPerSecond = rate;
+            queuedBytes += bytes;
+            return queuedBytes - bytes;
+        }
+
+        private long waitMs(double position, long nowMs) {
+            serve(nowMs);
+            return (long) Math.ceil(Math.max(0, position - servedBytes) * 1_000 / bytesPerSecond);
+        }
+    }
+
+    /**
+     * Sets this broker's rate, or lifts it with 0.
+     *
+     * @param share of this rate and of the granted ones that may be used now
+     */
+    synchronized void limit(long rate, double share) {
+        bytesPerSecond = rate;
+        slowdown = share;
+        sender.bytesPerSecond = Math.max(1, rate * share);
+    }
+
+    /** False if only reassignments with a throttle of their own are limited. */
+    public boolean limitsAllCopies() {
+        return bytesPerSecond > 0;
+    }
+
+    /** All bytes that were ever reserved. */
+    synchronized long reservedBytes() {
+        return reservedBytes;
+    }
+
+    /** Returns a message size that keeps the traffic smooth at the applicable rate. */
+    int messageBytesMax(Limits limits) {
+        long rate = limits.reassignmentRate() > 0 ? limits.reassignmentRate() : receiverRate(limits);
+        return Math.clamp(rate / MESSAGES_PER_SECOND, MESSAGE_BYTES_MIN, Integer.MAX_VALUE);
+    }
+
+    private long receiverRate(Limits limits) {
+        return limits.grant().bytesPerSecond() > 0 ? limits.grant().bytesPerSecond() : bytesPerSecond;
+    }
+
+    /**
+     * Applies the greater of the two brokers' slowdowns. They do not add up, because one slow disk often delays the
+     * commits of both.
+     */
+    private double slowedRate(Limits limits) {
+        return Math.max(
+                1, receiverRate(limits) * Math.min(slowdown, limits.grant().share()));
+    }
+
+    synchronized Reservation reserve(Limits limits, long bytes, long nowMs) {
+        reservedBytes += bytes;
+        if (limits.reassignmentRate() > 0) {
+            byReassignmentRate.values().removeIf(queue -> queue.waitMs(queue.queuedBytes, nowMs) == 0);
+            RateQueue queue = byReassignmentRate.computeIfAbsent(limits.reassignmentRate(), rate -> new RateQueue());
+            return new Reservation(
+                    limits.reassignmentRate(),
+                    bytes,
+                    Map.of(queue, queue.join(bytes, (double) limits.reassignmentRate(), nowMs)));
+        }
+        RateQueue receiver = receivers.computeIfAbsent(limits.receiver(), broker -> new RateQueue());
+        return new Reservation(
+                0,
+                bytes,
+                Map.of(
+                        sender, sender.join(bytes, sender.bytesPerSecond, nowMs),
+                        receiver, receiver.join(bytes, slowedRate(limits), nowMs)));
+    }
+
+    /** How long it takes at the present rates until it is the reservation's turn. */
+    synchronized long waitMs(Reservation reservation, long nowMs) {
+        return reservation.positions().entrySet().stream()
+                .mapToLong(position -> position.getKey().waitMs(position.getValue(), nowMs))
+                .max()
+                .orElse(0);
+    }
+}

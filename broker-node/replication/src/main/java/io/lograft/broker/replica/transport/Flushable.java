@@ -1,8 +1,0 @@
-package io.lograft.broker.replica.transport;
-
-/** A stream that buffers outgoing messages, and sends them together when it is flushed. Thread-safe. */
-public interface Flushable {
-
-    /** Sends the buffered messages, if any. */
-    void flush();
-}

@@ -1,0 +1,85 @@
+package io.lograft.broker.service;
+
+import io.lograft.broker.service.policy.TopicPolicy;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.TopicNameAndConfigValidator;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves admin requests that change the settings of running brokers and of groups. Errors are returned in the reply.
+ * Thread-safe.
+ */
+public final class DynamicConfigService {
+    private final CommandSubmitter controller;
+    private final SettingLimits.OnExcess onExcess;
+
+    public DynamicConfigService(CommandSubmitter controller) {
+        this(controller, SettingLimits.OnExcess.REFUSE);
+    }
+
+    public DynamicConfigService(CommandSubmitter controller, SettingLimits.OnExcess onExcess) {
+        this.onExcess = onExcess;
+        this.controller = controller;
+    }
+
+    /** Changes settings. Those that are removed or set to an empty value return to their defaults. */
+    public CompletableFuture<MetadataCommandReply> alter(
+            SettingsOwner owner, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
+        Optional<String> announced =
+                set.keySet().stream().filter(DynamicConfigService::isAnnounced).findFirst();
+        if (announced.isPresent()) {
+            return CompletableFuture.completedFuture(MetadataCommandReply.refused(
+                    ErrorCode.INVALID_CONFIG, announced.get() + " is set in each broker's file"));
+        }
+        return TopicAdminService.checkSizes("'" + owner.name() + "'", set, removed)
+                .or(() -> refusalOfPolicy(owner, set))
+                .or(() -> SettingLimits.refusal(owner, set).filter(any -> onExcess == SettingLimits.OnExcess.REFUSE))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> {
+                    SettingChange change = SettingChange.of(owner, set, removed);
+                    // Kafka's older call replaces all settings of a broker, and would remove those that it announced.
+                    change.removed().removeIf(DynamicConfigService::isAnnounced);
+                    return controller.submit(
+                            new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), validateOnly));
+                });
+    }
+
+    /**
+     * Refuses an invalid topic policy, or one for a single broker, which clients could bypass through any other broker.
+     */
+    private static Optional<MetadataCommandReply> refusalOfPolicy(SettingsOwner owner, Map<String, String> set) {
+        for (Setting<?> setting : TopicPolicy.SETTINGS) {
+            String value = set.getOrDefault(setting.key(), "");
+            if (value.isBlank()) {
+                continue;
+            }
+            if (!owner.equals(SettingsOwner.ALL_BROKERS)) {
+                return invalid(setting.key() + " can only be changed for all brokers");
+            }
+            try {
+                setting.read(value);
+            } catch (IllegalArgumentException wrong) {
+                return invalid(setting.key() + " is '" + TopicNameAndConfigValidator.abbreviate(value) + "' ("
+                        + wrong.getMessage() + "), allowed is " + setting.allowed());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<MetadataCommandReply> invalid(String message) {
+        return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, message));
+    }
+
+    private static boolean isAnnounced(String key) {
+        Setting<?> setting = SettingTable.ofBrokers().get(key);
+        return setting != null && setting.isAnnounced();
+    }
+}

@@ -1,0 +1,128 @@
+package io.lograft.broker.service;
+
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.metrics.ReplicaTrafficMeter;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.RemoteLogSpec;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Describes the replicas that run in this broker, whether they lead or follow. Safe for use by several threads. */
+public final class LocalReplicaDescriber {
+    private final PartitionRegistry partitions;
+    private final PartitionLeaderLookup leaderLookup;
+
+    /** The bounds and the size of a replica's log. */
+    public record Extent(long logStartOffset, long logEndOffset, long sizeBytes) {}
+
+    /** A replica that leads; its log starts where it starts for readers. */
+    public record Leader(
+            TopicPartition name,
+            Extent log,
+            long highWatermark,
+            long lastStableOffset,
+            ReplicaTrafficMeter traffic,
+            OffsetGaps gaps) {}
+
+    /** What a partition has in remote storage, and where its local log starts. */
+    public record Uploaded(long localStartOffset, long endOffset, long sizeBytes) {}
+
+    /** Where a producer stands in a replica; see {@link ProducerStatus} for the fields. */
+    public record KnownProducer(
+            long id, short epoch, int lastSequence, long timestampMs, int markerNumber, long openOffset) {}
+
+    /**
+     * The producers that a replica remembers.
+     *
+     * @param code NONE, BUSY, or that of a replica's absence
+     */
+    public record KnownProducers(ErrorCode code, List<KnownProducer> producers) {}
+
+    public LocalReplicaDescriber(PartitionRegistry partitions, PartitionLeaderLookup leaderLookup) {
+        this.partitions = partitions;
+        this.leaderLookup = leaderLookup;
+    }
+
+    /** Returns the bounds and size of the local replica, or empty if there is none. */
+    public Optional<Extent> extent(PartitionId id) {
+        return partitions
+                .find(id)
+                .map(PartitionRuntime::log)
+                .map(log -> new Extent(log.logStartOffset(), log.logEndOffset(), log.sizeBytes()));
+    }
+
+    /** Describes the partition, or returns empty if this broker does not lead it. */
+    public Optional<Leader> leader(PartitionId id) {
+        return partitions.find(id).flatMap(LocalReplicaDescriber::asLeader);
+    }
+
+    /** Returns the uploaded range, or empty if there is no local replica or no manifest. */
+    public Optional<Uploaded> uploaded(PartitionId id) {
+        return partitions.find(id).flatMap(partition -> {
+            RemoteLogSpec remote = partition.remote().spec();
+            long localStart =
+                    Math.max(partition.log().logStartOffset(), partition.log().firstOffset());
+            return remote.hasManifest()
+                    ? Optional.of(new Uploaded(localStart, remote.endOffset(), remote.sizeBytes()))
+                    : Optional.empty();
+        });
+    }
+
+    public List<Leader> leaders() {
+        return partitions.all().stream()
+                .filter(partition -> !partition.isSealed())
+                .flatMap(partition -> asLeader(partition).stream())
+                .toList();
+    }
+
+    private static Optional<Leader> asLeader(PartitionRuntime partition) {
+        ReplicaReadView view = partition.view();
+        if (!view.isLeader()) {
+            return Optional.empty();
+        }
+        Extent log = new Extent(
+                view.logStartOffset(),
+                partition.log().logEndOffset(),
+                partition.log().sizeBytes());
+        return Optional.of(new Leader(
+                partition.topicPartition(),
+                log,
+                view.highWatermark(),
+                view.lastStableOffset(),
+                partition.traffic(),
+                partition.gaps()));
+    }
+
+    /** Lists the local replica's producers. The future completes normally, on any thread. */
+    public CompletableFuture<KnownProducers> producers(PartitionId id) {
+        CompletableFuture<KnownProducers> known = new CompletableFuture<>();
+        Optional<PartitionRuntime> replica = partitions.find(id);
+        if (replica.isEmpty()) {
+            known.complete(new KnownProducers(leaderLookup.notLeaderError(id).code(), List.of()));
+        } else if (!replica.get().queries().producers(statuses -> known.complete(listed(statuses)))) {
+            known.complete(new KnownProducers(ErrorCode.BUSY, List.of()));
+        }
+        return known;
+    }
+
+    private static KnownProducers listed(List<ProducerStatus> statuses) {
+        return new KnownProducers(
+                ErrorCode.NONE,
+                statuses.stream()
+                        .map(status -> new KnownProducer(
+                                status.producerId(),
+                                status.epoch(),
+                                status.lastSequence(),
+                                status.timestampMs(),
+                                status.markerNumber(),
+                                status.openOffset()))
+                        .toList());
+    }
+}

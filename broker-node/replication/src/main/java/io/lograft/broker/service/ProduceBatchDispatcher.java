@@ -1,0 +1,320 @@
+package io.lograft.broker.service;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.participant.TransactionProtocolVersion;
+import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.broker.validation.ProduceCheck;
+import io.lograft.broker.validation.ProducerRetryDetector;
+import io.lograft.broker.validation.SchemaRules;
+import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TransactionalBatchCheck;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchFault;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchVerdict;
+import io.lograft.record.NamedProducerId;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordFault;
+import io.lograft.record.SentSequences;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Validates one client's produced batches, and dispatches them to the partitions that this broker leads. Compressed
+ * batches take longer, and are validated on a codec loop. The order is preserved: later batches wait behind one that is
+ * being validated or waits for the schema registry.
+ *
+ * <p>{@link #accept} must be called by one thread at a time.
+ */
+public final class ProduceBatchDispatcher {
+
+    /**
+     * The components that all dispatchers of a broker share.
+     *
+     * @param codecs the loops that decompress and compress batches; each client uses one
+     * @param schemas used only for topics with schema validation
+     */
+    public record Environment(
+            PartitionRegistry partitions,
+            PartitionLeaderLookup leaderLookup,
+            EventLoopGroup codecs,
+            Supplier<SchemaValidation> schemas) {
+        /** For a broker none of whose topics has schema validation. */
+        public Environment(PartitionRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
+            this(partitions, leaderLookup, codecs, () -> {
+                throw new IllegalStateException("this broker has no schema registry");
+            });
+        }
+    }
+
+    /**
+     * One batch as it came.
+     *
+     * @param bytes the batch, which the partition takes over
+     * @param clientLeaderEpoch the leader epoch that the client knows, -1 for no check
+     * @param sequences those that the client sent beside the batch
+     * @param producerUser the user whose sequences a named producer counts under; empty for those of the name alone
+     * @param transaction the transactional id and the flow of the request, if it names an id
+     */
+    public record Batch(
+            PartitionId partition,
+            ByteBuffer bytes,
+            RequiredAcks acks,
+            long timeoutMs,
+            int clientLeaderEpoch,
+            SentSequences sequences,
+            Optional<String> producerUser,
+            Optional<TransactionalWrite.Records> transaction) {
+        /** A batch of a request without a transactional id. */
+        public Batch(
+                PartitionId partition,
+                ByteBuffer bytes,
+                RequiredAcks acks,
+                long timeoutMs,
+                int clientLeaderEpoch,
+                SentSequences sequences,
+                Optional<String> producerUser) {
+            this(partition, bytes, acks, timeoutMs, clientLeaderEpoch, sequences, producerUser, Optional.empty());
+        }
+
+        /** Returns a copy of this batch with a transactional id. */
+        public Batch inTransaction(String transactionalId, TransactionProtocolVersion flow) {
+            return new Batch(
+                    partition,
+                    bytes,
+                    acks,
+                    timeoutMs,
+                    clientLeaderEpoch,
+                    sequences,
+                    producerUser,
+                    Optional.of(new TransactionalWrite.Records(transactionalId, flow)));
+        }
+
+        private Batch with(SentSequences other) {
+            return new Batch(partition, bytes, acks, timeoutMs, clientLeaderEpoch, other, producerUser, transaction);
+        }
+    }
+
+    /** Receives the result of a batch. This alias keeps the fronts independent of the replica runtime. */
+    @FunctionalInterface
+    public interface Reply extends ProduceBatchRequest.Reply {}
+
+    private static final BatchFault NO_REGISTRY = new BatchFault(
+            ErrorCode.BUSY,
+            "a record names a schema that this broker does not know, and the registry cannot be read now");
+    private static final BatchFault CLOCK_JUMPED =
+            new BatchFault(ErrorCode.BUSY, "the broker's clock has just jumped, so it cannot judge timestamps yet");
+
+    private final PartitionRegistry partitions;
+    private final PartitionLeaderLookup leaderLookup;
+    private final EventLoop codec;
+    private final BufferedMessageSender responses;
+    private final ProducerRetryDetector retryDetector = new ProducerRetryDetector();
+
+    private final Supplier<SchemaValidation> schemas;
+    private final ProduceValidationQueue line;
+
+    /** A batch whose frame is sound. */
+    private record Arrival(
+            Batch batch,
+            Optional<Caller> sender,
+            PartitionRuntime partition,
+            RecordBatch framed,
+            long arrivedNs,
+            Reply reply) {}
+
+    /**
+     * Creates the dispatcher for a new client.
+     *
+     * @param number the client's number, which selects its codec loop
+     * @param responses flushed after replies, except those given within {@link #accept}
+     */
+    public ProduceBatchDispatcher(Environment environment, int number, BufferedMessageSender responses) {
+        this.partitions = environment.partitions();
+        this.leaderLookup = environment.leaderLookup();
+        this.codec = environment.codecs().loopFor(number);
+        this.responses = responses;
+        this.schemas = environment.schemas();
+        this.line = new ProduceValidationQueue(codec, () -> schemas.get().catchUp(), responses);
+    }
+
+    /** Takes a batch that the broker itself has made. */
+    public void accept(Batch batch, Reply reply) {
+        accept(batch, Optional.empty(), reply);
+    }
+
+    /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
+    public void accept(Batch batch, Optional<Caller> sender, Reply reply) {
+        Optional<PartitionRuntime> found = partitions.find(batch.partition());
+        if (found.isEmpty()) {
+            retryDetector.refusedUnread(batch.partition());
+            PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(batch.partition());
+            reply.complete(
+                    new ProduceOutcome.Refused(
+                            notLeader.code(), notLeader.message(), notLeader.leader(), notLeader.leaderEpoch()),
+                    -1);
+            return;
+        }
+        PartitionRuntime partition = found.get();
+        if (partition.internalTopic().isPresent()) {
+            refuse(
+                    reply,
+                    ErrorCode.INVALID_REQUEST,
+                    partition.internalTopic().get().refusalToWrite(partition.name()));
+            return;
+        }
+        ProduceCheck check = partition.produceCheck();
+        BatchVerdict frame = check.checkFrame(batch.bytes());
+        if (frame.fault().isPresent()) {
+            retryDetector.refusedUnread(batch.partition());
+            refuse(reply, partition, frame.fault().get(), List.of());
+            return;
+        }
+        long arrivedNs = System.nanoTime();
+        BatchHeader header = frame.batch().header();
+        Optional<BatchFault> mismatch =
+                TransactionalBatchCheck.check(header, batch.transaction(), batch.acks() == RequiredAcks.ALL);
+        if (mismatch.isPresent()) {
+            refuse(reply, partition, mismatch.get(), List.of());
+            return;
+        }
+        Arrival arrival =
+                new Arrival(withSequenceHint(batch, header), sender, partition, frame.batch(), arrivedNs, reply);
+        if (!check.isCostly(header)
+                && line.isEmpty()
+                && tryFinish(arrival, ProduceValidationQueue.SchemaFreshness.PERHAPS_OUTDATED)) {
+            return;
+        }
+        if (!line.tryAdd(known -> tryFinish(arrival, known))) {
+            partition.countRefusal(ErrorCode.BUSY);
+            refuse(reply, ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
+        }
+    }
+
+    /** Adds what the partition must know to tell where the producer's sequences may begin. */
+    private Batch withSequenceHint(Batch batch, BatchHeader header) {
+        if (header.isTransactional() && batch.transaction().orElseThrow().flow() == TransactionProtocolVersion.V2) {
+            return batch.with(SentSequences.EPOCH_PER_TRANSACTION);
+        }
+        return retryDetector.isRewind(batch.partition(), header) ? batch.with(SentSequences.OLDEST_PENDING) : batch;
+    }
+
+    /** Refuses a batch for which its front has no room, in its place among the others. */
+    public void refuseAsBusy(PartitionId partition, String why, Reply reply) {
+        retryDetector.refusedUnread(partition);
+        partitions.find(partition).ifPresent(found -> found.countRefusal(ErrorCode.BUSY));
+        refuse(reply, ErrorCode.BUSY, why);
+    }
+
+    /** Checks the records of a batch, and hands it to its partition. False if it must wait for the registry first. */
+    private boolean tryFinish(Arrival arrival, ProduceValidationQueue.SchemaFreshness known) {
+        PartitionRuntime partition = arrival.partition();
+        ProduceCheck check = partition.produceCheck();
+        long wallMs = codec.clock().wallMs();
+        RecordBatch framed = check.forAllChecks(arrival.framed());
+        BatchVerdict verdict = check.finish(framed, wallMs);
+        if (verdict.fault().isPresent()) {
+            BatchFault fault = verdict.fault().get();
+            if (fault.code() == ErrorCode.INVALID_TIMESTAMP && codec.clock().hasJustJumped()) {
+                refuse(arrival.reply(), partition, CLOCK_JUMPED, List.of());
+                return true;
+            }
+            boolean isAboutRecords =
+                    fault.code() == ErrorCode.INVALID_TIMESTAMP || fault.code() == ErrorCode.INVALID_REQUEST;
+            refuse(arrival.reply(), partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
+            return true;
+        }
+        SchemaRules rules = check.rules().schemas();
+        SchemaViolations faults = rules.checksAnything()
+                ? schemas.get().check(partition.topicPartition().topic(), rules, framed)
+                : SchemaViolations.NONE;
+        if (faults.mayBeOutdated() && known == ProduceValidationQueue.SchemaFreshness.PERHAPS_OUTDATED) {
+            return false;
+        }
+        boolean isInDoubt = faults.mayBeOutdated() && known == ProduceValidationQueue.SchemaFreshness.UNREADABLE;
+        if (faults.count() > 0 && !isInDoubt) {
+            schemas.get().count(partition.topicPartition().topic(), arrival.sender(), rules, faults);
+        }
+        if (faults.count() == 0 || !rules.isEnforced()) {
+            submit(arrival, verdict.batch());
+        } else if (isInDoubt) {
+            refuse(arrival.reply(), partition, NO_REGISTRY, List.of());
+        } else {
+            refuse(arrival.reply(), partition, faults.fault(), faults.named());
+        }
+        return true;
+    }
+
+    private void submit(Arrival arrival, RecordBatch checked) {
+        Batch batch = arrival.batch();
+        PartitionRuntime partition = arrival.partition();
+        Reply reply = arrival.reply();
+        SentSequences sequences = assignToUser(checked, batch);
+        ProduceBatchRequest work = new ProduceBatchRequest(
+                checked.bytes(),
+                checked.header(),
+                batch.acks(),
+                arrival.arrivedNs(),
+                batch.timeoutMs(),
+                batch.clientLeaderEpoch(),
+                sequences,
+                ReplicaEvent.Produced.AT_LOG_END,
+                arrival.framed().header().isTransactional()
+                        ? batch.transaction().orElseThrow()
+                        : null,
+                reply,
+                responses);
+        boolean isTaken = arrival.sender()
+                .map(sender -> partition.produce(work, () -> Tenant.of(sender.identity()), sender.clientId()))
+                .orElseGet(() -> partition.produce(work));
+        if (!isTaken) {
+            partition.countRefusal(ErrorCode.BUSY);
+            refuse(reply, ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded");
+        }
+    }
+
+    /** Gives the batch of a named producer its user's id, and returns the sequences that go with it. */
+    private static SentSequences assignToUser(RecordBatch checked, Batch batch) {
+        long sentId = checked.header().producerId();
+        if (!NamedProducerId.isNamed(sentId) || batch.producerUser().isEmpty()) {
+            return batch.sequences();
+        }
+        checked.assignProducerId(NamedProducerId.ofUser(batch.producerUser().get(), sentId));
+        return batch.sequences().sentAs(sentId);
+    }
+
+    private void refuse(Reply reply, PartitionRuntime partition, BatchFault fault, List<RecordFault> records) {
+        BatchFault reported = fault.code() == ErrorCode.INVALID_TIMESTAMP
+                ? ProduceCheck.withClock(
+                        fault, leaderLookup.notLeaderError(partition.id()).leader(), clock())
+                : fault;
+        partition.countRefusal(reported.code());
+        String message = partition.name() + ": " + reported.message();
+        reply.complete(
+                new ProduceOutcome.Refused(new Failure(reported.code(), message), Optional.empty(), -1, records), -1);
+    }
+
+    private String clock() {
+        long wallMs = codec.clock().wallMs();
+        return Instant.ofEpochMilli(wallMs) + " (" + wallMs + ")";
+    }
+
+    private static void refuse(Reply reply, ErrorCode code, String message) {
+        reply.complete(new ProduceOutcome.Refused(code, message), -1);
+    }
+}

@@ -1,0 +1,261 @@
+package io.lograft.broker.service.offset;
+
+import io.lograft.broker.log.state.OffsetAndTime;
+import io.lograft.broker.log.state.RemoteOffsetRange;
+import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.FreshMetadataBarrier;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.offset.OffsetLookupResult.Found;
+import io.lograft.broker.service.offset.OffsetLookupResult.Refused;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
+import io.lograft.model.Isolation;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Serves offset queries, such as Kafka's ListOffsets, from the logs that this broker leads. The end offset is returned
+ * only after a metadata barrier, because a deposed leader would return a stale one. Thread-safe.
+ */
+public final class LeaderOffsetLookup {
+    private final PartitionRegistry partitions;
+    private final PartitionLeaderLookup leaderLookup;
+    private final FreshMetadataBarrier barrier;
+    private final Function<PartitionRuntime, Executor> readers;
+    private final RemoteTimestampLookup remote;
+
+    /** Creates a lookup without remote storage. {@code readers} runs the searches that may block on the disk. */
+    public LeaderOffsetLookup(
+            PartitionRegistry partitions,
+            PartitionLeaderLookup leaderLookup,
+            FreshMetadataBarrier barrier,
+            Executor readers) {
+        this(partitions, leaderLookup, barrier, partition -> readers, RemoteTimestampLookup.NONE);
+    }
+
+    /** Creates a lookup with remote storage, and with an executor for each replica's disk. */
+    public LeaderOffsetLookup(
+            PartitionRegistry partitions,
+            PartitionLeaderLookup leaderLookup,
+            FreshMetadataBarrier barrier,
+            Function<PartitionRuntime, Executor> readers,
+            RemoteTimestampLookup remote) {
+        this.remote = remote;
+        this.partitions = partitions;
+        this.leaderLookup = leaderLookup;
+        this.barrier = barrier;
+        this.readers = readers;
+    }
+
+    /** Runs one query. A failure is returned as a refusal, never thrown. */
+    public CompletableFuture<OffsetLookupResult> find(OffsetLookupQuery question) {
+        Optional<PartitionRuntime> led = partitions.find(question.partition());
+        if (led.isEmpty()) {
+            return CompletableFuture.completedFuture(Refused.of(leaderLookup.notLeaderError(question.partition())));
+        }
+        PartitionRuntime partition = led.get();
+        int epoch = question.clientLeaderEpoch();
+        Isolation isolation = question.isolation();
+        ReplicaCheck ofLeadership = callback -> partition.queries().checkLeadership(epoch, callback);
+        ReplicaCheck ofEnd = callback -> partition.queries().checkEndOffset(epoch, callback);
+        return switch (question.position()) {
+            case OffsetLookupQuery.Position.Earliest earliest ->
+                checked(partition, ofLeadership)
+                        .thenApply(ifCommitted(committed -> at(committed.logStartOffset(), partition, committed)));
+            case OffsetLookupQuery.Position.EarliestLocal local ->
+                checked(partition, ofLeadership)
+                        .thenApply(ifCommitted(committed -> at(
+                                Math.max(
+                                        committed.logStartOffset(),
+                                        partition.log().logStartOffset()),
+                                partition,
+                                committed)));
+            case OffsetLookupQuery.Position.LastUploaded last ->
+                checked(partition, ofLeadership)
+                        .thenApply(ifCommitted(committed -> belowRemoteEnd(1, partition, committed)));
+            case OffsetLookupQuery.Position.FirstNotUploaded next ->
+                checked(partition, ofLeadership)
+                        .thenApply(ifCommitted(committed -> belowRemoteEnd(0, partition, committed)));
+            case OffsetLookupQuery.Position.Latest latest ->
+                confirmed(partition, ofEnd)
+                        .thenApply(ifCommitted(committed -> at(committed.end(isolation), partition, committed)));
+            case OffsetLookupQuery.Position.AtOrAfter time -> atOrAfter(time.timestampMs(), partition, question);
+            case OffsetLookupQuery.Position.GreatestTime greatest ->
+                confirmed(partition, ofEnd)
+                        .thenApplyAsync(
+                                ifCommitted(committed ->
+                                        found(partition, committed, isolation, partition.log()::offsetOfGreatestTime)),
+                                readers.apply(partition))
+                        .thenCompose(local -> orOlder(
+                                local, partition, found -> remote.greatestFrom(partition, found.timestampMs())));
+            case OffsetLookupQuery.Position.AgeOf age ->
+                checked(partition, ofEnd)
+                        .thenApplyAsync(
+                                ifCommitted(committed ->
+                                        RecordAgeLookup.of(age.offset(), partition, committed, isolation, remote)),
+                                readers.apply(partition));
+            case OffsetLookupQuery.Position.LastOf producer ->
+                confirmed(partition, ofEnd)
+                        .thenCompose(ifCommittedAsync(
+                                committed -> NamedProducerOffsetLookup.of(producer, partition, committed)));
+            case OffsetLookupQuery.Position.EndOfEpoch end ->
+                confirmed(partition, ofLeadership)
+                        .thenCompose(ifCommittedAsync(
+                                committed -> EpochEndOffsetLookup.of(end.leaderEpoch(), partition, committed)));
+        };
+    }
+
+    /**
+     * Estimates the timestamp of a record that is only in remote storage, or returns -1. Does not block or download
+     * records.
+     */
+    public long estimateMs(PartitionRuntime partition, long offset) {
+        return remote.estimateMs(partition, offset);
+    }
+
+    /**
+     * Finds the first record at or after a timestamp. A new leader that does not know its committed end can return a
+     * match, but cannot report that there is none.
+     */
+    private CompletableFuture<OffsetLookupResult> atOrAfter(
+            long timestampMs, PartitionRuntime partition, OffsetLookupQuery question) {
+        int epoch = question.clientLeaderEpoch();
+        Function<FetchDecision, OffsetLookupResult> local = ifCommitted(committed -> found(
+                partition,
+                committed,
+                question.isolation(),
+                end -> partition.log().offsetForTime(timestampMs, end)));
+        Function<FetchDecision, CompletableFuture<OffsetLookupResult>> search =
+                verdict -> orOlder(local.apply(verdict), partition, found -> remote.firstFrom(partition, timestampMs));
+        return checked(partition, callback -> partition.queries().checkEndOffset(epoch, callback))
+                .thenCompose(verdict -> {
+                    if (verdict instanceof FetchDecision.Refused refused
+                            && refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE) {
+                        return checked(
+                                        partition,
+                                        callback -> partition.queries().checkLeadership(epoch, callback))
+                                .thenComposeAsync(search, readers.apply(partition))
+                                .thenApply(finding ->
+                                        finding instanceof Found found && found.offset() == OffsetLookupResult.NONE
+                                                ? Refused.of(refused)
+                                                : finding);
+                    }
+                    return CompletableFuture.completedFuture(verdict)
+                            .thenComposeAsync(search, readers.apply(partition));
+                });
+    }
+
+    /** Remote storage is searched last, so that it has the records which have left the disk in the meantime. */
+    private static CompletableFuture<OffsetLookupResult> orOlder(
+            OffsetLookupResult local,
+            PartitionRuntime partition,
+            Function<Found, CompletableFuture<Optional<OffsetAndTime>>> search) {
+        if (!(local instanceof Found found)) {
+            return CompletableFuture.completedFuture(local);
+        }
+        return search.apply(found).handle((older, failure) -> {
+            if (failure != null) {
+                Throwable cause = FutureErrors.unwrap(failure);
+                return Refused.of(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, partition.name() + ": " + cause.getMessage());
+            }
+            return older.map(record ->
+                            Found.at(record.offset(), record.timestampMs(), partition.log(), found.leaderEpoch()))
+                    .orElse(found);
+        });
+    }
+
+    private static OffsetLookupResult belowRemoteEnd(
+            int distance, PartitionRuntime partition, FetchDecision.Committed committed) {
+        RemoteOffsetRange span = partition.log().remote();
+        return span.hasRecords()
+                ? at(span.endOffset() - distance, partition, committed)
+                : Found.nothing(committed.leaderEpoch());
+    }
+
+    /** Submits a check to a replica. Returns false if its loop is overloaded. */
+    private interface ReplicaCheck {
+        boolean submit(Consumer<FetchDecision> callback);
+    }
+
+    private static CompletableFuture<FetchDecision> checked(PartitionRuntime partition, ReplicaCheck check) {
+        CompletableFuture<FetchDecision> verdict = new CompletableFuture<>();
+        if (!check.submit(verdict::complete)) {
+            verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
+        }
+        return verdict;
+    }
+
+    /**
+     * Runs a check after a metadata barrier, and compares the result with the new image. The replica's loop may not yet
+     * have seen that the leader has changed or the replica was removed.
+     */
+    private CompletableFuture<FetchDecision> confirmed(PartitionRuntime partition, ReplicaCheck check) {
+        return barrier.pass(partition.id())
+                .thenCompose(passed -> checked(partition, check))
+                .thenApply(verdict -> {
+                    PartitionLeaderLookup.NotLeaderError known = leaderLookup.notLeaderError(partition.id());
+                    boolean isConfirmed = verdict instanceof FetchDecision.Committed committed
+                            && known.leader().isPresent()
+                            && known.leaderEpoch() == committed.leaderEpoch();
+                    return isConfirmed || verdict instanceof FetchDecision.Refused
+                            ? verdict
+                            : new FetchDecision.Refused(
+                                    known.code(), known.message(), known.leader(), known.leaderEpoch(), -1, -1, -1);
+                })
+                .exceptionally(unreachable -> refused(
+                        ErrorCode.OFFSET_NOT_AVAILABLE,
+                        "leadership could not be confirmed: " + unreachable.getMessage()));
+    }
+
+    private static FetchDecision refused(ErrorCode code, String message) {
+        return new FetchDecision.Refused(code, message, Optional.empty(), -1, -1, -1, -1);
+    }
+
+    private static OffsetLookupResult at(long offset, PartitionRuntime partition, FetchDecision.Committed committed) {
+        return Found.at(offset, OffsetLookupResult.NONE, partition.log(), committed.leaderEpoch());
+    }
+
+    private static Function<FetchDecision, CompletableFuture<OffsetLookupResult>> ifCommittedAsync(
+            Function<FetchDecision.Committed, CompletableFuture<OffsetLookupResult>> callback) {
+        return verdict -> switch (verdict) {
+            case FetchDecision.Committed committed -> callback.apply(committed);
+            case FetchDecision.Refused refused -> CompletableFuture.completedFuture(Refused.of(refused));
+        };
+    }
+
+    private static Function<FetchDecision, OffsetLookupResult> ifCommitted(
+            Function<FetchDecision.Committed, OffsetLookupResult> callback) {
+        return verdict -> switch (verdict) {
+            case FetchDecision.Committed committed -> callback.apply(committed);
+            case FetchDecision.Refused refused -> Refused.of(refused);
+        };
+    }
+
+    /** A search in the log below an offset. */
+    private interface Search {
+        Optional<OffsetAndTime> below(long endOffsetExclusive) throws IOException;
+    }
+
+    private static OffsetLookupResult found(
+            PartitionRuntime partition, FetchDecision.Committed committed, Isolation isolation, Search search) {
+        try {
+            return search.below(committed.end(isolation))
+                    .map(found ->
+                            Found.at(found.offset(), found.timestampMs(), partition.log(), committed.leaderEpoch()))
+                    .orElseGet(() -> Found.nothing(committed.leaderEpoch()));
+        } catch (IOException broken) {
+            return unreadable(partition, broken);
+        }
+    }
+
+    static OffsetLookupResult unreadable(PartitionRuntime partition, IOException broken) {
+        partition.readFailed(broken);
+        return Refused.of(ErrorCode.STORAGE_ERROR, partition.name() + ": " + broken.getMessage());
+    }
+}

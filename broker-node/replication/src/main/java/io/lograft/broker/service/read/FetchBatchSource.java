@@ -1,0 +1,71 @@
+package io.lograft.broker.service.read;
+
+import io.lograft.broker.log.CommittedRead;
+import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Supplies a partition's batches to fetches, from the local log or from remote storage. Readers share their loops, so a
+ * source that is slower than a local disk must not block in {@link #read}. It makes them wait through {@link #prepare}
+ * instead. Thread-safe.
+ */
+public interface FetchBatchSource {
+    /** The replica's own log, which can always be read at once. */
+    FetchBatchSource LOCAL = new FetchBatchSource() {
+        @Override
+        public LogReadResult read(
+                PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+                throws IOException {
+            return partition.log().read(offset, limit, end, memory);
+        }
+
+        @Override
+        public CommittedRead readCommitted(
+                PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+                throws IOException {
+            return partition.log().readCommitted(offset, limit, end, memory);
+        }
+    };
+
+    /** As {@link PartitionLog#read(long, ReadLimit, long, ReadCache.Loan)}. */
+    LogReadResult read(
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            throws IOException;
+
+    /** As {@link PartitionLog#readCommitted}. */
+    CommittedRead readCommitted(
+            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            throws IOException;
+
+    /** This source for a reader that jumps from batch to batch, for which little more than one batch is prepared. */
+    default FetchBatchSource scattered() {
+        return this;
+    }
+
+    /** The part of this source that is on the broker's own disk. */
+    default FetchBatchSource local() {
+        return LOCAL;
+    }
+
+    /**
+     * Empty if the offset can be read now. Otherwise the future completes, on any thread, when it can be read. The work
+     * must continue if the reader leaves, as a client whose request has run out of time asks again.
+     */
+    default Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+        return Optional.empty();
+    }
+
+    /** True if {@link #prepare} has failed because the records are missing or damaged, which waiting does not change. */
+    default boolean isLoss(Throwable failure) {
+        return false;
+    }
+
+    /** Reports that a reader will not continue at this offset, so that data prepared for it may be released. */
+    default void leave(PartitionRuntime partition, long offset) {}
+}

@@ -1,0 +1,46 @@
+package io.lograft.broker.service.read;
+
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.service.offset.OffsetLookupQuery;
+import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.model.PartitionId;
+
+/**
+ * Checks the {@code last_fetched_epoch} of a Kafka fetch: the fetch offset must not be beyond the end of that epoch. It
+ * need not be the epoch of the previous record, and some clients send the leader's epoch.
+ */
+final class LastFetchedEpochCheck {
+    private LastFetchedEpochCheck() {}
+
+    /** Returns true if the fetch is certainly valid, so that the epoch's end offset need not be looked up. */
+    static boolean isClearlyValid(FetchStartPosition start, PartitionRuntime partition) {
+        int epoch = start.lastReadEpoch();
+        if (epoch < 0) {
+            return true;
+        }
+        ReplicaReadView view = partition.view();
+        long offset = start.offset();
+        boolean isAtStart = offset == view.logStartOffset() && epoch <= view.leaderEpoch();
+        boolean isOfLeader = epoch == view.leaderEpoch() && offset <= view.highWatermark();
+        // The metadata keep only the newest epochs of remote storage.
+        boolean isForgotten = offset > view.logStartOffset()
+                && offset <= partition.log().logStartOffset()
+                && epoch <= view.leaderEpoch()
+                && partition.log().epochAt(offset - 1) < 0;
+        return isForgotten
+                || isAtStart
+                || isOfLeader
+                || epoch == partition.log().epochAt(offset - 1);
+    }
+
+    static OffsetLookupQuery query(PartitionId partition, FetchStartPosition start) {
+        return new OffsetLookupQuery(
+                partition, start.clientLeaderEpoch(), new OffsetLookupQuery.Position.EndOfEpoch(start.lastReadEpoch()));
+    }
+
+    /** True if the client has read records that the log does not have. */
+    static boolean diverges(FetchStartPosition start, OffsetLookupResult.Found end) {
+        return end.offsetEpoch() < start.lastReadEpoch() || end.offset() < start.offset();
+    }
+}

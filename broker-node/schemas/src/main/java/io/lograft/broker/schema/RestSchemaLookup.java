@@ -1,0 +1,80 @@
+package io.lograft.broker.schema;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Fetches schemas from an external registry through Confluent's REST API. */
+record RestSchemaLookup(ExternalSchemaRegistry registry) implements SchemaLookup {
+    /** Asks for Protobuf schemas as descriptors. Other formats, and some registries, ignore it. */
+    private static final String AS_DESCRIPTOR = "format=serialized";
+
+    @Override
+    public Optional<Found> byId(SchemaEnvelope envelope, String subject) throws IOException {
+        String path = (envelope.guid() == null ? "/schemas/ids/" : "/schemas/guids/") + envelope.schemaId() + "?"
+                + AS_DESCRIPTOR;
+        // A schema may also have another subject than the topic's.
+        Optional<Found> ofSubject = find(path + "&subject=" + encoded(subject));
+        return ofSubject.isPresent() ? ofSubject : find(path);
+    }
+
+    @Override
+    public Optional<Found> byVersion(String subject, int version) throws IOException {
+        return find("/subjects/" + encoded(subject) + "/versions/" + version + "?deleted=true&" + AS_DESCRIPTOR);
+    }
+
+    private static String encoded(String subject) {
+        return URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private Optional<Found> find(String path) throws IOException {
+        String body = registry.fetch(path);
+        try {
+            return Optional.ofNullable(body)
+                    .map(text -> found(JsonParser.parseString(text).getAsJsonObject()));
+        } catch (JsonParseException
+                | IllegalStateException
+                | UnsupportedOperationException
+                | NumberFormatException malformed) {
+            throw new IOException(
+                    "the response to " + path + " is not a schema; check that the URL is that of a schema registry",
+                    malformed);
+        }
+    }
+
+    private static Found found(JsonObject json) {
+        List<SchemaReference> references = new ArrayList<>();
+        for (JsonElement element :
+                has(json, "references") ? json.get("references").getAsJsonArray() : new JsonArray()) {
+            JsonObject reference = element.getAsJsonObject();
+            references.add(new SchemaReference(
+                    text(reference, "name"), text(reference, "subject"), Integer.parseInt(text(reference, "version"))));
+        }
+        return Found.under(
+                has(json, "subject") ? text(json, "subject") : "",
+                SchemaDefinition.of(has(json, "schemaType") ? text(json, "schemaType") : "", text(json, "schema"))
+                        .withReferences(references));
+    }
+
+    private static boolean has(JsonObject json, String name) {
+        return json.has(name) && !json.get(name).isJsonNull();
+    }
+
+    private static String text(JsonObject json, String name) {
+        if (!has(json, name)) {
+            throw new JsonParseException(name + " is missing");
+        }
+        return json.get(name).getAsString();
+    }
+}

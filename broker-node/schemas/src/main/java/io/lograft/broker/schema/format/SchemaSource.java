@@ -1,4 +1,0 @@
-package io.lograft.broker.schema.format;
-
-/** The text of a schema, and the name by which others refer to it. */
-public record SchemaSource(String name, String text) {}

@@ -1,0 +1,17 @@
+package io.lograft.broker.schema.format;
+
+/** Aborts the parsing or comparison of schemas after the request has timed out, which interrupts the worker thread. */
+public final class SchemaTaskTimeoutException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private SchemaTaskTimeoutException() {
+        super("the request has timed out", null, false, false);
+    }
+
+    /** Throws if this thread was interrupted. Every loop that can take long calls this. */
+    public static void throwIfInterrupted() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new SchemaTaskTimeoutException();
+        }
+    }
+}

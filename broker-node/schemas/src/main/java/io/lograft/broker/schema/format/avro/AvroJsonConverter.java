@@ -1,0 +1,220 @@
+package io.lograft.broker.schema.format.avro;
+
+import com.google.gson.JsonPrimitive;
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import org.apache.avro.Schema;
+
+/**
+ * Converts Avro values to readable JSON, and scalar values back. Times are in ISO 8601, decimals are numbers, and other
+ * bytes are base64. A union appears as the value of its branch.
+ */
+final class AvroJsonConverter implements AvroValueVisitor {
+    /** Printing a number takes more than linear time. */
+    private static final int DECIMAL_BYTES_MAX = 256;
+
+    private static final int UUID_BYTES = 16;
+
+    private final JsonWriter out;
+
+    AvroJsonConverter(JsonWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public void beginObject() throws IOException {
+        out.beginObject();
+    }
+
+    @Override
+    public void name(String name) throws IOException {
+        out.name(name);
+    }
+
+    @Override
+    public void endObject() throws IOException {
+        out.endObject();
+    }
+
+    @Override
+    public void beginArray() throws IOException {
+        out.beginArray();
+    }
+
+    @Override
+    public void endArray() throws IOException {
+        out.endArray();
+    }
+
+    @Override
+    public void text(String value) throws IOException {
+        out.value(value);
+    }
+
+    @Override
+    public void bool(boolean value) throws IOException {
+        out.value(value);
+    }
+
+    @Override
+    public void nullValue() throws IOException {
+        out.nullValue();
+    }
+
+    @Override
+    public void integer(Schema schema, long value) throws IOException {
+        Optional<String> time = time(logicalType(schema), value);
+        if (time.isPresent()) {
+            out.value(time.get());
+        } else {
+            out.value(value);
+        }
+    }
+
+    /** JSON has no numbers for NaN and the infinities. */
+    @Override
+    public void real(Number value) throws IOException {
+        if (Double.isFinite(value.doubleValue())) {
+            out.value(value);
+        } else {
+            out.value(value.toString());
+        }
+    }
+
+    @Override
+    public void bytes(Schema schema, byte[] bytes) throws IOException {
+        OptionalInt scale = decimalScale(schema);
+        if (scale.isPresent() && bytes.length > 0 && bytes.length <= DECIMAL_BYTES_MAX) {
+            out.value(new BigDecimal(new BigInteger(bytes), scale.getAsInt()));
+        } else if (logicalType(schema).equals("uuid") && bytes.length == UUID_BYTES) {
+            ByteBuffer halves = ByteBuffer.wrap(bytes);
+            out.value(new UUID(halves.getLong(), halves.getLong()).toString());
+        } else {
+            out.value(Base64.getEncoder().encodeToString(bytes));
+        }
+    }
+
+    /** Avro's parser drops a decimal whose precision is missing or below its scale. Kafka Connect writes both kinds. */
+    private static OptionalInt decimalScale(Schema schema) {
+        Object scale = null;
+        if ("decimal".equals(schema.getProp("logicalType"))) {
+            scale = Objects.requireNonNullElse(schema.getObjectProp("scale"), 0);
+        } else if ("org.apache.kafka.connect.data.Decimal".equals(schema.getProp("connect.name"))
+                && schema.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters) {
+            scale = parameters.get("scale");
+        }
+        String digits = String.valueOf(scale);
+        return digits.matches("-?[0-9]{1,9}") ? OptionalInt.of(Integer.parseInt(digits)) : OptionalInt.empty();
+    }
+
+    /** The inverse of {@link #integer}. The inverses throw unchecked exceptions if a value does not fit. */
+    static long integerOf(Schema schema, JsonPrimitive value) {
+        if (value.isNumber()) {
+            return value.getAsBigDecimal().longValueExact();
+        }
+        String type = logicalType(schema);
+        String text = value.getAsString();
+        if (type.equals("date")) {
+            return LocalDate.parse(text).toEpochDay();
+        }
+        if (type.startsWith("time-")) {
+            return unit(type).between(LocalTime.MIDNIGHT, LocalTime.parse(text));
+        }
+        if (!type.contains("timestamp-")) {
+            throw new NumberFormatException(text);
+        }
+        return unit(type)
+                .between(
+                        Instant.EPOCH,
+                        type.startsWith("local")
+                                ? LocalDateTime.parse(text).toInstant(ZoneOffset.UTC)
+                                : Instant.parse(text));
+    }
+
+    static double realOf(JsonPrimitive value) {
+        if (!value.isNumber() && !value.getAsString().matches("NaN|-?Infinity")) {
+            throw new NumberFormatException(value.getAsString());
+        }
+        return value.getAsDouble();
+    }
+
+    static byte[] bytesOf(Schema schema, JsonPrimitive value) {
+        OptionalInt scale = decimalScale(schema);
+        if (scale.isPresent() && value.isNumber()) {
+            BigInteger unscaled = value.getAsBigDecimal()
+                    .setScale(scale.getAsInt(), RoundingMode.UNNECESSARY)
+                    .unscaledValue();
+            byte[] digits = unscaled.toByteArray();
+            byte[] padded = new byte
+                    [Math.max(digits.length, schema.getType() == Schema.Type.FIXED ? schema.getFixedSize() : 0)];
+            Arrays.fill(padded, (byte) (unscaled.signum() < 0 ? -1 : 0));
+            System.arraycopy(digits, 0, padded, padded.length - digits.length, digits.length);
+            return padded;
+        }
+        if (!value.isString()) {
+            throw new IllegalArgumentException("bytes are written in Base64");
+        }
+        if (logicalType(schema).equals("uuid")) {
+            return HexFormat.of().parseHex(value.getAsString().replace("-", ""));
+        }
+        return Base64.getDecoder().decode(value.getAsString());
+    }
+
+    private static String logicalType(Schema schema) {
+        return schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
+    }
+
+    /** Empty for other types, and for a value that is out of range, which then shows as a number. */
+    private static Optional<String> time(String logicalType, long value) {
+        try {
+            return Optional.ofNullable(
+                    switch (logicalType) {
+                        case "date" -> LocalDate.ofEpochDay(value).toString();
+                        case "time-millis" -> timeOfDay(Math.multiplyExact(value, 1_000_000));
+                        case "time-micros" -> timeOfDay(Math.multiplyExact(value, 1_000));
+                        case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
+                            instant(logicalType, value).toString();
+                        case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
+                            DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+                                    LocalDateTime.ofInstant(instant(logicalType, value), ZoneOffset.UTC));
+                        default -> null;
+                    });
+        } catch (DateTimeException | ArithmeticException outOfRange) {
+            return Optional.empty();
+        }
+    }
+
+    private static String timeOfDay(long nanos) {
+        return DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(nanos));
+    }
+
+    private static Instant instant(String logicalType, long value) {
+        return Instant.EPOCH.plus(value, unit(logicalType));
+    }
+
+    private static ChronoUnit unit(String logicalType) {
+        return logicalType.endsWith("millis")
+                ? ChronoUnit.MILLIS
+                : logicalType.endsWith("micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
+    }
+}

@@ -1,0 +1,71 @@
+package io.lograft.broker.schema.records;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
+import io.lograft.broker.schema.registry.CachingSchemaParser;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.service.SchemaValidation;
+import io.lograft.broker.validation.SchemaRules;
+import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.record.RecordBatch;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Validates produced records against their schemas, using this broker's copy of the schema registry. */
+public final class ProduceSchemaValidator implements SchemaValidation {
+    /** A producer is told to send again after this time, long before its request times out. */
+    private static final long CATCH_UP_MS_MAX = 2_000;
+
+    private final SchemaStore store;
+    private final BoundedVirtualThreadExecutor reads;
+
+    /** A cache of its own, so that the registry's clients cannot push the schemas of busy topics out. */
+    private final CachingSchemaParser parsed =
+            new CachingSchemaParser(MemoryBudgetCategory.PARSED_SCHEMAS.bytesOfThisProcess());
+
+    private final SchemaViolationCounter violations = new SchemaViolationCounter();
+
+    /** {@code reads} has the threads that wait for the registry's log. */
+    public ProduceSchemaValidator(SchemaStore store, BoundedVirtualThreadExecutor reads) {
+        this.store = store;
+        this.reads = reads;
+    }
+
+    @Override
+    public SchemaViolations check(String topic, SchemaRules rules, RecordBatch batch) {
+        return new BatchSchemaValidator(store.image(), parsed, topic, rules).check(batch);
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        boolean isTaken = reads.tryExecute(() -> {
+            try {
+                var unused = store.current();
+                done.complete(null);
+            } catch (SchemaRegistryException unreadable) {
+                done.completeExceptionally(unreadable);
+            }
+        });
+        if (!isTaken) {
+            done.completeExceptionally(
+                    SchemaRegistryErrorCode.TIMEOUT.because("too many producers wait for the registry"));
+        }
+        return done.orTimeout(CATCH_UP_MS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaViolations faults) {
+        violations.count(topic, sender, rules, faults);
+    }
+
+    /** Returns the violation counts of existing topics, in Prometheus' text format. */
+    public String metrics(Predicate<String> exists) {
+        return violations.metrics(exists);
+    }
+}

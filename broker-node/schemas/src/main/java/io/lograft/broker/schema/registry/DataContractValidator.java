@@ -1,0 +1,82 @@
+package io.lograft.broker.schema.registry;
+
+import com.google.gson.JsonElement;
+import io.lograft.model.SchemaDefinition;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** Checks that a new schema's metadata and rules have the form that Confluent's clients can parse. */
+final class DataContractValidator {
+    /** Throws unless the value at a path has this form. */
+    private interface Form {
+        void check(String path, JsonElement value);
+    }
+
+    private static final Form TEXT = (path, value) -> require(value.isJsonPrimitive(), path + " must be a string");
+    private static final Form ENABLE_AT = oneOf("ALL", "CLIENT", "GATEWAY", "SERVER", "NONE");
+    private static final Form RULES = listOf(fields(Map.ofEntries(
+            Map.entry("name", TEXT),
+            Map.entry("doc", TEXT),
+            Map.entry("kind", oneOf("TRANSFORM", "CONDITION")),
+            Map.entry("mode", oneOf("UPGRADE", "DOWNGRADE", "UPDOWN", "WRITE", "READ", "WRITEREAD")),
+            Map.entry("type", TEXT),
+            Map.entry("tags", listOf(TEXT)),
+            Map.entry("params", mapOf(TEXT)),
+            Map.entry("expr", TEXT),
+            Map.entry("onSuccess", TEXT),
+            Map.entry("onFailure", TEXT),
+            Map.entry("enableAt", ENABLE_AT),
+            Map.entry("disabled", oneOf("true", "false")))));
+    private static final Form RULE_SET = fields(
+            Map.of("migrationRules", RULES, "domainRules", RULES, "encodingRules", RULES, "enableAt", ENABLE_AT));
+    private static final Form METADATA =
+            fields(Map.of("tags", mapOf(listOf(TEXT)), "properties", mapOf(TEXT), "sensitive", listOf(TEXT)));
+
+    private DataContractValidator() {}
+
+    static void check(SchemaDefinition definition) {
+        METADATA.check("metadata", SchemaMetadata.parse("metadata", definition.metadata()));
+        RULE_SET.check("ruleSet", SchemaMetadata.parse("ruleSet", definition.ruleSet()));
+    }
+
+    private static Form oneOf(String... words) {
+        return (path, value) -> require(
+                value.isJsonPrimitive() && List.of(words).contains(value.getAsString()),
+                path + " must be one of " + String.join(", ", words));
+    }
+
+    private static Form listOf(Form element) {
+        return (path, value) -> {
+            require(value.isJsonArray(), path + " must be an array");
+            value.getAsJsonArray().forEach(one -> element.check(path + "[]", one));
+        };
+    }
+
+    private static Form mapOf(Form member) {
+        return object(name -> member);
+    }
+
+    /** Clients drop a field that they do not know, and would then not find the schema again. */
+    private static Form fields(Map<String, Form> known) {
+        Form unknown =
+                (path, value) -> require(false, path + " is not supported; there are " + new TreeSet<>(known.keySet()));
+        return object(name -> known.getOrDefault(name, unknown));
+    }
+
+    private static Form object(Function<String, Form> members) {
+        return (path, value) -> {
+            require(value.isJsonObject(), path + " must be an object");
+            value.getAsJsonObject()
+                    .asMap()
+                    .forEach((name, member) -> members.apply(name).check(path + "." + name, member));
+        };
+    }
+
+    private static void require(boolean holds, String problem) {
+        if (!holds) {
+            throw SchemaRegistryErrorCode.INVALID_SCHEMA.because(problem);
+        }
+    }
+}

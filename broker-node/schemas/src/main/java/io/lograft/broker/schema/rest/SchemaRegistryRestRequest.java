@@ -1,0 +1,170 @@
+package io.lograft.broker.schema.rest;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
+import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
+import io.lograft.broker.schema.registry.SubjectAndVersion;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.model.SchemaVersion;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A parsed request to the schema registry's REST API.
+ *
+ * @param context the context from the path prefix {@code /contexts/NAME}, if there is one
+ * @param arguments the path segments that match the route's wildcards
+ */
+record SchemaRegistryRestRequest(
+        Caller caller,
+        Optional<String> context,
+        List<String> arguments,
+        Map<String, List<String>> parameters,
+        String body) {
+    private static final String ALL_CONTEXTS = ":*:";
+
+    /** These parameters are rejected, because ignoring them would return a wrong result. */
+    private static final Set<String> UNSUPPORTED = Set.of("ruleType", "findTags", "deletedAsNegative", "recursive");
+
+    /** A path without its prefix for a context. */
+    record Target(Optional<String> context, List<String> segments) {
+        /** A subject may have a slash, so the path is split before it is decoded. */
+        static Target of(String rawPath) {
+            List<String> segments = Stream.of(rawPath.split("/", -1))
+                    .filter(segment -> !segment.isEmpty())
+                    .map(segment -> decoded(segment.replace("+", "%2B")))
+                    .toList();
+            if (segments.size() < 2 || !segments.getFirst().equals("contexts")) {
+                return new Target(Optional.empty(), segments);
+            }
+            String context = "." + segments.get(1).replaceAll("^:?\\.?|:$", "");
+            return new Target(Optional.of(context), segments.subList(2, segments.size()));
+        }
+    }
+
+    static Map<String, List<String>> parametersOf(String query) {
+        Map<String, List<String>> parameters = new HashMap<>();
+        for (String pair : query.split("&", -1)) {
+            String[] parts = pair.split("=", 2);
+            if (UNSUPPORTED.contains(parts[0]) && parts.length == 2 && !parts[1].matches("(?i)|false")) {
+                throw SchemaRegistryErrorCode.BAD_REQUEST.because("the parameter " + parts[0] + " is not supported");
+            }
+            parameters
+                    .computeIfAbsent(decoded(parts[0]), first -> new ArrayList<>())
+                    .add(parts.length == 2 ? decoded(parts[1]) : "");
+        }
+        return parameters;
+    }
+
+    private static String decoded(String text) {
+        try {
+            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException malformed) {
+            throw SchemaRegistryErrorCode.BAD_REQUEST.because("the URL has a % without two hexadecimal digits");
+        }
+    }
+
+    /** The subject that the path names first, or the context if it names none. */
+    SubjectName subject() {
+        return subjectOf(arguments.isEmpty() ? "" : arguments.getFirst());
+    }
+
+    /** The parameter {@code subject} of a request for an id. */
+    SubjectName hint() {
+        return subjectOf(text("subject"));
+    }
+
+    private SubjectName subjectOf(String text) {
+        return SubjectName.parse(text, context.orElse(SubjectName.DEFAULT_CONTEXT));
+    }
+
+    /** The subject and the version that the path names. */
+    SubjectAndVersion version() {
+        String text = arguments.get(1).strip();
+        if (text.equalsIgnoreCase("latest") || text.equals("-1")) {
+            return new SubjectAndVersion(subject(), SchemaVersion.LATEST);
+        }
+        return new SubjectAndVersion(
+                subject(),
+                positive(text)
+                        .orElseThrow(() -> SchemaRegistryErrorCode.INVALID_VERSION.because(
+                                "a version is a number from 1 on, or latest, and not '" + text + "'")));
+    }
+
+    int id() {
+        String text = arguments.getFirst();
+        return positive(text)
+                .orElseThrow(() -> SchemaRegistryErrorCode.NO_SCHEMA.because("schema " + text + " is not found"));
+    }
+
+    private static Optional<Integer> positive(String text) {
+        return Optional.of(text)
+                .filter(digits -> digits.matches("\\d{1,10}"))
+                .map(Long::parseLong)
+                .filter(number -> number >= 1 && number <= Integer.MAX_VALUE)
+                .map(Long::intValue);
+    }
+
+    List<String> texts(String name) {
+        return parameters.getOrDefault(name, List.of());
+    }
+
+    String text(String name) {
+        return texts(name).stream().findFirst().orElse("");
+    }
+
+    /** Reads a boolean parameter, ignoring case because Python sends {@code True}. */
+    boolean is(String name) {
+        return text(name).equalsIgnoreCase("true");
+    }
+
+    VersionFilter versionFilter() {
+        if (is("deletedOnly")) {
+            return VersionFilter.ONLY_DELETED;
+        }
+        return is("deleted") ? VersionFilter.WITH_DELETED : VersionFilter.LIVE;
+    }
+
+    /** Tests qualified subjects against the parameter {@code subjectPrefix}. Without it, a list has all contexts. */
+    Predicate<String> subjectFilter() {
+        String prefix = text("subjectPrefix");
+        if (prefix.startsWith(ALL_CONTEXTS) || (!parameters.containsKey("subjectPrefix") && context.isEmpty())) {
+            String beginning = prefix.isEmpty() ? "" : prefix.substring(ALL_CONTEXTS.length());
+            return subject -> SubjectName.parse(subject).name().startsWith(beginning);
+        }
+        SubjectName wanted = subjectOf(prefix);
+        return subject -> {
+            SubjectName name = SubjectName.parse(subject);
+            return name.context().equals(wanted.context()) && name.name().startsWith(wanted.name());
+        };
+    }
+
+    /** The part of a list that the parameters {@code offset} and {@code limit} choose. */
+    <T> JsonArray page(Stream<T> all, Function<T, JsonElement> json) {
+        return page(all, Integer.MAX_VALUE, json);
+    }
+
+    <T> JsonArray page(Stream<T> all, int countMax, Function<T, JsonElement> json) {
+        JsonArray page = new JsonArray();
+        all.skip(positive(text("offset")).orElse(0))
+                .limit(Math.min(countMax, positive(text("limit")).orElse(countMax)))
+                .forEach(item -> page.add(json.apply(item)));
+        return page;
+    }
+
+    JsonObject json() {
+        return SchemaRegistryJsonCodec.parse(body);
+    }
+}

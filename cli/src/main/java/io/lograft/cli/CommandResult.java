@@ -1,0 +1,71 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The result of a CLI command, independent of the output format. {@link OutputFormat} prints the text or the document,
+ * and Kafka's tools print the document in Kafka's format.
+ *
+ * @param document a record or a list of records, which {@link Json} writes
+ * @param text prints the human-readable form
+ * @param afterwards runs once the result is printed; it adds notes, or throws if the result means failure
+ */
+public record CommandResult(Optional<Object> document, Consumer<CommandOutputStream> text, Runnable afterwards) {
+    /** The empty result, for a command that has already printed its output. */
+    public static final CommandResult NONE = onlyAsText(out -> {});
+
+    /** The JSON result of a delete command. Its field is null if there was nothing to delete. */
+    public record Deleted(Optional<String> deleted) {
+        public Deleted(String name) {
+            this(Optional.of(name));
+        }
+    }
+
+    public static CommandResult of(Record document, Consumer<CommandOutputStream> text) {
+        return new CommandResult(Optional.of(document), text, () -> {});
+    }
+
+    public static CommandResult of(Record document, String line) {
+        return of(document, out -> out.println(line));
+    }
+
+    public static CommandResult of(Record document, TextTable table) {
+        return of(document, out -> out.print(table));
+    }
+
+    public static CommandResult of(List<? extends Record> rows, Consumer<CommandOutputStream> text) {
+        return new CommandResult(Optional.of(rows), text, () -> {});
+    }
+
+    public static CommandResult of(List<? extends Record> rows, TextTable table) {
+        return of(rows, out -> out.print(table));
+    }
+
+    public static CommandResult onlyAsText(Consumer<CommandOutputStream> text) {
+        return new CommandResult(Optional.empty(), text, () -> {});
+    }
+
+    public static CommandResult onlyAsDocument(Record document) {
+        return of(document, out -> {});
+    }
+
+    /** Returns a copy that runs this action as {@link #afterwards}. */
+    public CommandResult then(Runnable next) {
+        return new CommandResult(document, text, next);
+    }
+
+    /** The document, for a caller that knows which command it has run. */
+    public <D extends Record> D as(Class<D> type) {
+        return type.cast(document.orElseThrow());
+    }
+
+    /** Returns the document as a list. A single record becomes a list of one. */
+    public <D extends Record> List<D> rows(Class<D> type) {
+        return document.orElseThrow() instanceof List<?> rows
+                ? rows.stream().map(type::cast).toList()
+                : List.of(as(type));
+    }
+}

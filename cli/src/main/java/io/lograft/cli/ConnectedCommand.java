@@ -1,0 +1,35 @@
+package io.lograft.cli;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * The superclass of CLI commands that need a cluster. It connects, runs the command, prints the result and closes the
+ * connection.
+ */
+public abstract class ConnectedCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public final Integer call() throws InterruptedException, IOException {
+        CliContext context = CliContext.of(spec);
+        try (Lograft cluster = context.connect()) {
+            context.print(run(context, cluster));
+            return Main.DONE;
+        }
+    }
+
+    /** Runs the command. A {@link LograftException} becomes the line of an error and exit status 1. */
+    protected abstract CommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
+
+    /** Creates the exception for an invalid command line. */
+    protected final ParameterException wrongUsage(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}

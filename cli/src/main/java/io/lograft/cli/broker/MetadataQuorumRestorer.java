@@ -1,0 +1,205 @@
+package io.lograft.cli.broker;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Quota;
+import io.lograft.access.StoredPassword;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.broker.app.disk.BrokerDirectoryLayout;
+import io.lograft.broker.app.remote.ObjectStoreFactory;
+import io.lograft.broker.remote.restore.BucketReader;
+import io.lograft.broker.remote.restore.ManifestPointerRecovery;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.local.ReadyProbe;
+import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.metadata.ratis.QuorumConfig;
+import io.lograft.metadata.ratis.QuorumRestore;
+import io.lograft.model.AddressText;
+import io.lograft.model.BrokerId;
+import io.lograft.model.InternalTopic;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Creates a new single-voter metadata quorum in a stopped broker's directory, from a backup or from the broker's own
+ * metadata. Implements {@code metadata restore} and {@code metadata recover}.
+ */
+public final class MetadataQuorumRestorer {
+    private static final int READ_THREADS = 8;
+
+    /**
+     * The arguments of the command.
+     *
+     * @param backup empty: start from the broker's own metadata directory
+     * @param sets {@code KEY=VALUE}, as the broker is started with
+     */
+    public record Request(
+            Optional<Path> backup,
+            Optional<Path> configFile,
+            List<String> sets,
+            boolean isDryRun,
+            boolean ignoresRemoteStorage) {}
+
+    /**
+     * The metadata that were taken, and the broker that is the only voter now.
+     *
+     * @param access empty for an open cluster without users and ACLs
+     * @param uploads empty if remote storage was not read
+     */
+    public record Restored(
+            String clusterId,
+            long index,
+            Instant time,
+            int topicCount,
+            boolean hasRegistry,
+            int brokerId,
+            Optional<RestoredAccess> access,
+            Optional<LaterUploads> uploads) {}
+
+    /** How many partitions have changed in remote storage since the metadata were saved, and sentences about that. */
+    public record LaterUploads(int partitionCount, List<String> notes) {}
+
+    /** The users and ACLs that the metadata hold. */
+    public record RestoredAccess(List<String> passwordUsers, List<String> blockedUsers, long aclCount) {}
+
+    private MetadataQuorumRestorer() {}
+
+    /**
+     * Creates the quorum, unless this is a dry run. Throws {@link CliFailure} for an invalid configuration, or if a
+     * broker of the cluster is running.
+     */
+    public static Restored restore(Request request, Map<String, String> environment) throws IOException {
+        BrokerConfig config = configOf(request, environment);
+        if (new BrokerDirectoryLayout(config).runningProcess().isPresent()) {
+            throw stillRuns(config.brokerId());
+        }
+        QuorumConfig quorum = BrokerDirectoryLayout.quorum(config);
+        MetadataBackup source = request.backup().isPresent()
+                ? MetadataBackup.read(request.backup().get())
+                : QuorumRestore.salvage(quorum);
+        ClusterImage image = source.image();
+        if (!request.isDryRun()) {
+            checkSafe(source);
+        }
+        Optional<ManifestPointerRecovery> recovery =
+                request.ignoresRemoteStorage() ? Optional.empty() : recoverPointers(config, image);
+        if (!request.isDryRun()) {
+            QuorumRestore.bootstrap(
+                    quorum,
+                    MetadataImageRestorer.of(
+                            recovery.map(ManifestPointerRecovery::image).orElse(image), System.currentTimeMillis()));
+        }
+        return new Restored(
+                image.clusterId(),
+                image.index(),
+                Instant.ofEpochMilli(source.timeMs()),
+                image.topicCount(),
+                image.topic(InternalTopic.SCHEMAS.topicName())
+                        .filter(TopicImage::internal)
+                        .isPresent(),
+                config.brokerId().value(),
+                accessIn(image.access().values(), config.security().mode()),
+                recovery.map(found -> new LaterUploads(found.movedCount(), found.notes())));
+    }
+
+    private static void checkSafe(MetadataBackup source) {
+        // A broker that kept running would report its replicas as intact, and lead with them however few records they
+        // have.
+        for (BrokerImage broker : source.image().brokers().values()) {
+            if (ReadyProbe.isTaken(new InetSocketAddress(
+                    AddressText.bare(broker.address().host()), broker.address().port()))) {
+                throw stillRuns(broker.id());
+            }
+        }
+        if (System.currentTimeMillis() < source.timeMs()) {
+            throw new CliFailure(
+                    "UNSAFE_CHANGE",
+                    "this machine's clock is behind the time of the metadata, " + Instant.ofEpochMilli(source.timeMs())
+                            + "; set it");
+        }
+    }
+
+    /**
+     * Finds the uploads made since the metadata was saved. It runs even without tiered topics, because a topic may have
+     * become tiered since.
+     */
+    private static Optional<ManifestPointerRecovery> recoverPointers(BrokerConfig config, ClusterImage image) {
+        if (config.remote().url().isEmpty() && !ManifestPointerRecovery.isNeeded(image)) {
+            return Optional.empty();
+        }
+        try (ObjectStore store = ObjectStoreFactory.open(config.brokerId(), config.remote());
+                ExecutorService threads = Executors.newFixedThreadPool(READ_THREADS)) {
+            var calls = new ThreadedAsyncObjectStore(store, threads, new ThreadedAsyncObjectStore.Counts());
+            BucketReader bucket = BucketReader.retrying(
+                    calls,
+                    pauseMs -> new CompletableFuture<Void>().completeOnTimeout(null, pauseMs, TimeUnit.MILLISECONDS));
+            return Optional.of(ManifestPointerRecovery.of(image, bucket));
+        } catch (RequestFailedException failed) {
+            throw new CliFailure(
+                    failed.code().name(),
+                    "cannot find the uploads since these metadata: " + failed.getMessage()
+                            + ". If remote storage is gone for good, add --without-remote-storage");
+        }
+    }
+
+    /** A secure cluster without entries is reported too: a user with a certificate may have been blocked since. */
+    static Optional<RestoredAccess> accessIn(Collection<AccessEntry> entries, SecurityMode mode) {
+        if (mode == SecurityMode.OPEN && entries.stream().allMatch(Quota.class::isInstance)) {
+            return Optional.empty();
+        }
+        return Optional.of(new RestoredAccess(
+                users(entries, StoredPassword.class, StoredPassword::user),
+                users(entries, BlockedUser.class, BlockedUser::user),
+                entries.stream().filter(AccessRule.class::isInstance).count()));
+    }
+
+    private static <E> List<String> users(Collection<AccessEntry> entries, Class<E> kind, Function<E, String> user) {
+        return entries.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .map(user)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static BrokerConfig configOf(Request request, Map<String, String> environment) {
+        try {
+            BrokerConfig config = ConfigLoader.load(request.configFile(), environment, request.sets());
+            if (!config.isVoter()) {
+                throw new ConfigException("metadata.voters does not name broker " + config.brokerId()
+                        + ", so the others would not find it");
+            }
+            return config;
+        } catch (ConfigException wrong) {
+            throw new CliFailure("INVALID_CONFIG", wrong.getMessage());
+        }
+    }
+
+    private static CliFailure stillRuns(BrokerId broker) {
+        return new CliFailure(
+                "UNSAFE_CHANGE", "broker " + broker + " still runs; stop all brokers of the cluster first");
+    }
+}

@@ -1,0 +1,86 @@
+package io.lograft.cli.consume;
+
+import io.lograft.cli.CommandOutputStream;
+import io.netty.channel.IoEvent;
+import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoEvent;
+import io.netty.channel.epoll.EpollIoHandle;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.unix.FileDescriptor;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects that the process reading stdout has exited, as {@code head} does. A failed write would reveal that too, but
+ * an idle {@code consume} writes nothing. Works only for pipes, and only on Linux.
+ */
+final class BrokenPipeDetector implements AutoCloseable {
+    private static final int STANDARD_OUTPUT = 1;
+
+    private final CountDownLatch gone = new CountDownLatch(1);
+    /** Null where there is nothing to watch. */
+    private final IoEventLoopGroup loop;
+
+    BrokenPipeDetector() {
+        loop = CommandOutputStream.isPipe() && Epoll.isAvailable()
+                ? new MultiThreadIoEventLoopGroup(
+                        1, new DefaultThreadFactory("output-watch", true), EpollIoHandler.newFactory())
+                : null;
+        if (loop != null) {
+            loop.register(new StandardOutput()).addListener(registered -> {
+                if (registered.isSuccess()) {
+                    ((IoRegistration) registered.getNow()).submit(EpollIoOps.EPOLLERR);
+                }
+            });
+        }
+    }
+
+    /** True once the output has no reader. */
+    boolean isReaderGone() {
+        return gone.getCount() == 0;
+    }
+
+    /** Waits up to this long for the reader to exit, and returns whether it has. */
+    boolean isReaderGoneWithin(long timeMs) {
+        try {
+            return loop != null && gone.await(timeMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return isReaderGone();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (loop != null) {
+            loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private final class StandardOutput implements EpollIoHandle {
+        private final FileDescriptor descriptor = new FileDescriptor(STANDARD_OUTPUT);
+
+        @Override
+        public FileDescriptor fd() {
+            return descriptor;
+        }
+
+        @Override
+        public void handle(IoRegistration registration, IoEvent event) {
+            if (((EpollIoEvent) event).ops().contains(EpollIoOps.EPOLLERR)) {
+                gone.countDown();
+                registration.cancel();
+            }
+        }
+
+        @Override
+        public void close() {
+            // The output stays open: others write to it.
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.lograft.cli.kafka;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.DefaultHostResolver;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.NetworkClientUtils;
+import org.apache.kafka.clients.NodeApiVersions;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
+
+/**
+ * A Kafka-protocol connection from a CLI tool to one broker, for raw ApiVersions and Metadata requests, which Kafka's
+ * admin client does not offer. Unlike that client, it fails at once if the broker is down. Not thread-safe.
+ */
+final class KafkaToolConnection implements AutoCloseable {
+    private static final int TIMEOUT_MS = 15_000;
+
+    private final Node node;
+    private final Metrics metrics = new Metrics();
+    private final ApiVersions versions = new ApiVersions();
+    private final NetworkClient client;
+
+    /** Connects on first use. */
+    KafkaToolConnection(String host, int port, Map<String, Object> settings) {
+        node = new Node(-1, host, port);
+        AdminClientConfig config = new AdminClientConfig(settings);
+        client = ClientUtils.createNetworkClient(
+                config,
+                config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
+                metrics,
+                "tool",
+                new LogContext(),
+                versions,
+                Time.SYSTEM,
+                1,
+                TIMEOUT_MS,
+                null,
+                new ManualMetadataUpdater(List.of(node)),
+                new DefaultHostResolver(),
+                null,
+                null);
+    }
+
+    /** The requests that the broker serves. */
+    NodeApiVersions versions() throws IOException {
+        connect();
+        return versions.get(node.idString());
+    }
+
+    /**
+     * Requests metadata as a producer does, so the broker auto-creates these topics if its settings and the ACLs allow
+     * it.
+     */
+    MetadataResponse metadata(List<String> topics) throws IOException {
+        connect();
+        MetadataRequest.Builder request = new MetadataRequest.Builder(topics, true);
+        return (MetadataResponse) NetworkClientUtils.sendAndReceive(
+                        client,
+                        client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true),
+                        Time.SYSTEM)
+                .responseBody();
+    }
+
+    private void connect() throws IOException {
+        if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, TIMEOUT_MS)) {
+            throw new IOException("no answer within " + TIMEOUT_MS / 1_000 + " s");
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        metrics.close();
+    }
+}

@@ -1,0 +1,117 @@
+package io.lograft.cli.kafka;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Parses the JSON partition lists of {@code kafka-leader-election.sh} and {@code kafka-delete-records.sh}. Pure.
+ *
+ * <p>The whole file is checked before anything is done.
+ */
+final class PartitionJsonFileParser {
+    private PartitionJsonFileParser() {}
+
+    /**
+     * A partition of the file.
+     *
+     * @param location names it in messages
+     */
+    record Item(String location, JsonObject fields) {
+        String topic() {
+            JsonElement topic = field("topic");
+            if (!topic.isJsonPrimitive() || !topic.getAsString().matches("[A-Za-z0-9._-]+")) {
+                throw new WrongToolUsageException(location + ": \"topic\" is " + topic + ", not the name of a topic");
+            }
+            return topic.getAsString();
+        }
+
+        long partition() {
+            return number("partition", 0, Integer.MAX_VALUE);
+        }
+
+        /** -1 stands for the high watermark. */
+        long offset() {
+            return number("offset", -1, Long.MAX_VALUE);
+        }
+
+        /** Reads a whole number. It also accepts 3.0 and "3", which spreadsheets and scripts write. */
+        private long number(String name, long min, long max) {
+            JsonElement value = field(name);
+            String text = value.isJsonPrimitive() ? value.getAsString().strip() : "";
+            if (text.matches("-?[0-9]{1,19}([.]0*)?")) {
+                BigDecimal number = new BigDecimal(text);
+                if (number.compareTo(BigDecimal.valueOf(min)) >= 0 && number.compareTo(BigDecimal.valueOf(max)) <= 0) {
+                    return number.longValueExact();
+                }
+            }
+            throw new WrongToolUsageException(
+                    location + ": \"" + name + "\" is " + value + ", not a whole number from " + min + " on");
+        }
+
+        private JsonElement field(String name) {
+            if (!fields.has(name)) {
+                throw new WrongToolUsageException(location + " has no \"" + name + "\"");
+            }
+            return fields.get(name);
+        }
+    }
+
+    /** Reads the entries, and rejects a duplicate partition. */
+    static List<Item> read(String file, KafkaToolLookups lookups) {
+        return read(file, lookups, false);
+    }
+
+    /** Reads the entries and drops duplicates, for files whose entries only name partitions. */
+    static List<Item> readDistinct(String file, KafkaToolLookups lookups) {
+        return read(file, lookups, true);
+    }
+
+    private static List<Item> read(String file, KafkaToolLookups lookups, boolean mayRepeat) {
+        int count = 0;
+        List<Item> items = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        for (JsonElement element : partitions(file, lookups.read(file))) {
+            count++;
+            String place = file + ": entry " + count;
+            if (!element.isJsonObject()) {
+                throw new WrongToolUsageException(place + " is not an object");
+            }
+            Item item = new Item(place, element.getAsJsonObject());
+            String name = item.topic() + "-" + item.partition();
+            if (seen.add(name)) {
+                items.add(item);
+            } else if (!mayRepeat) {
+                throw new WrongToolUsageException(file + " names partition " + name + " twice");
+            }
+        }
+        return items;
+    }
+
+    private static Iterable<JsonElement> partitions(String file, String text) {
+        JsonElement document;
+        try {
+            document = JsonParser.parseString(text);
+        } catch (JsonParseException e) {
+            String place =
+                    String.valueOf(e.getMessage()).replaceFirst("(?s).*?( at line [0-9]+ column [0-9]+|$).*", "$1");
+            throw new WrongToolUsageException(file + " is not a JSON object with \"partitions\"" + place);
+        }
+        JsonElement partitions =
+                document.isJsonObject() ? document.getAsJsonObject().get("partitions") : null;
+        if (partitions == null || !partitions.isJsonArray()) {
+            throw new WrongToolUsageException(file + " is not a JSON object with \"partitions\"");
+        }
+        JsonElement version = document.getAsJsonObject().get("version");
+        if (version != null && !version.toString().matches("\"?1([.]0*)?\"?")) {
+            throw new WrongToolUsageException(file + " has version " + version + "; only version 1 is known");
+        }
+        return partitions.getAsJsonArray();
+    }
+}

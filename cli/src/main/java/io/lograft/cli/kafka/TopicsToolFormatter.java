@@ -1,0 +1,177 @@
+package io.lograft.cli.kafka;
+
+import io.lograft.broker.report.ClusterJson.Partition;
+import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.topic.TopicJson;
+import io.lograft.model.ErrorCode;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Formats the results of the {@code topic} commands exactly as Kafka's tools do, because scripts parse that output.
+ * Pure.
+ */
+final class TopicsToolFormatter {
+    /** Each tests a partition, with the minimum of in-sync replicas of its topic. */
+    private static final Map<String, BiPredicate<Partition, Integer>> CONDITIONS = Map.of(
+            "under-replicated-partitions",
+                    (partition, min) -> inSync(partition) < partition.replicas().size(),
+            "unavailable-partitions", (partition, min) -> partition.leader() < 0,
+            "under-min-isr-partitions", (partition, min) -> inSync(partition) < min,
+            "at-min-isr-partitions", (partition, min) -> inSync(partition) == min);
+
+    /** Which topics and partitions {@code --describe} is asked for. */
+    record DescribeFilter(boolean isWithTopics, boolean isOverridesOnly, BiPredicate<Partition, Integer> partitions) {
+        static DescribeFilter of(KafkaToolCommandLine line) {
+            Optional<BiPredicate<Partition, Integer>> some = CONDITIONS.entrySet().stream()
+                    .filter(condition -> line.has(condition.getKey()))
+                    .map(Map.Entry::getValue)
+                    .reduce(BiPredicate::or);
+            return new DescribeFilter(
+                    some.isEmpty(), line.has("topics-with-overrides"), some.orElse((partition, min) -> true));
+        }
+    }
+
+    private TopicsToolFormatter() {}
+
+    private static int inSync(Partition partition) {
+        return partition.isr().size();
+    }
+
+    static String names(CommandResult result, Predicate<String> asked, boolean isWithInternal) {
+        return result.rows(TopicJson.Listed.class).stream()
+                .filter(topic -> isWithInternal || !topic.internal())
+                .map(TopicJson.Listed::name)
+                .filter(asked)
+                .sorted()
+                .map(name -> name + "\n")
+                .collect(Collectors.joining());
+    }
+
+    static String description(CommandResult result, DescribeFilter filter) {
+        StringBuilder out = new StringBuilder();
+        for (TopicJson.Described topic : result.rows(TopicJson.Described.class)) {
+            if (filter.isOverridesOnly() && !hasOverrides(topic)) {
+                continue;
+            }
+            List<Partition> partitions = topic.partitions();
+            if (filter.isWithTopics()) {
+                out.append(header(topic, partitions));
+            }
+            int min = Integer.parseInt(topic.configs().getOrDefault("min.insync.replicas", "1"));
+            for (Partition partition : partitions) {
+                if (!filter.isOverridesOnly() && filter.partitions().test(partition, min)) {
+                    out.append(partition(topic.name(), partition));
+                }
+            }
+        }
+        return out.toString();
+    }
+
+    private static String header(TopicJson.Described topic, List<Partition> partitions) {
+        byte[] id = HexFormat.of().parseHex(topic.topicId().toString().replace("-", ""));
+        return "Topic: " + topic.name()
+                + "\tTopicId: " + Base64.getUrlEncoder().withoutPadding().encodeToString(id)
+                + "\tPartitionCount: " + partitions.size()
+                + "\tReplicationFactor: "
+                + partitions.get(0).replicas().size()
+                + "\tConfigs: "
+                + configs(topic)
+                + "\n";
+    }
+
+    /** Formats a topic's settings. The default flush mode is omitted, because scripts copy these settings to Kafka. */
+    private static String configs(TopicJson.Described topic) {
+        return topic.configs().entrySet().stream()
+                .map(config -> config.getKey() + "=" + TerminalEscaper.escapeLine(config.getValue()))
+                .filter(setting -> !setting.equals("flush.mode=commit"))
+                .collect(Collectors.joining(","));
+    }
+
+    /**
+     * Returns whether a topic overrides a setting. Every topic has {@code min.insync.replicas}, so its default value
+     * does not count.
+     */
+    private static boolean hasOverrides(TopicJson.Described topic) {
+        int replicas = topic.partitions().get(0).replicas().size();
+        return !configs(topic).matches("|min[.]insync[.]replicas=(2|" + Math.min(2, replicas) + ")");
+    }
+
+    private static String partition(String topic, Partition partition) {
+        int leader = partition.leader();
+        return "\tTopic: " + topic
+                + "\tPartition: " + partition.partition()
+                + "\tLeader: " + (leader < 0 ? "none" : leader)
+                + "\tReplicas: " + list(partition.replicas())
+                + "\tIsr: " + list(partition.isr())
+                + "\tElr: " + list(partition.eligible())
+                + "\tLastKnownElr: "
+                + "\n";
+    }
+
+    /**
+     * {@code topic:partition:offset} lines.
+     *
+     * @param asked the partitions of each topic
+     */
+    static String offsets(
+            CommandResult result, Map<String, IntPredicate> asked, Function<Partition, Optional<Long>> field) {
+        StringBuilder out = new StringBuilder();
+        for (TopicJson.Described topic : result.rows(TopicJson.Described.class)) {
+            String name = topic.name();
+            for (Partition partition : topic.partitions()) {
+                int number = partition.partition();
+                if (asked.get(name).test(number)) {
+                    // Without a leader there is no offset, and Kafka leaves the field empty.
+                    String offset = field.apply(partition).map(String::valueOf).orElse("");
+                    out.append(name + ":" + number + ":" + offset + "\n");
+                }
+            }
+        }
+        return out.toString();
+    }
+
+    static String elections(CommandResult result) {
+        TopicJson.Elections answer = result.as(TopicJson.Elections.class);
+        String held = partitions(answer, TopicJson.Election::held);
+        String needless = partitions(answer, TopicsToolFormatter::isNeedless);
+        return (held.isEmpty() ? "" : "Successfully completed leader election for partitions " + held + "\n")
+                + (needless.isEmpty() ? "" : "Valid replica already elected for partitions " + needless + "\n");
+    }
+
+    static boolean areElectionsHeldOrNeedless(CommandResult result) {
+        return result.as(TopicJson.Elections.class).partitions().stream()
+                .allMatch(election -> election.error().isEmpty() || isNeedless(election));
+    }
+
+    private static boolean isNeedless(TopicJson.Election election) {
+        return election.error().equals(Optional.of(ErrorCode.ELECTION_NOT_NEEDED));
+    }
+
+    private static String partitions(TopicJson.Elections answer, Predicate<TopicJson.Election> which) {
+        return answer.partitions().stream()
+                .filter(which)
+                .map(election -> answer.topic() + "-" + election.partition())
+                .collect(Collectors.joining(", "));
+    }
+
+    static String deletion(CommandResult result) {
+        TopicJson.LogStart answer = result.as(TopicJson.LogStart.class);
+        return "partition: " + answer.topic() + "-" + answer.partition() + "\tlow_watermark: " + answer.logStart()
+                + "\n";
+    }
+
+    /** Joins broker ids with commas. */
+    static String list(List<Integer> brokers) {
+        return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+}

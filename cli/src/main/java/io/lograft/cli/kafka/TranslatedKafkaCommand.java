@@ -1,0 +1,93 @@
+package io.lograft.cli.kafka;
+
+import io.lograft.cli.CommandResult;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A Kafka tool's command line, translated into the client calls and Lograft commands that execute it.
+ *
+ * @param work direct client calls, which run first
+ * @param steps Lograft commands, run in order; a failed one does not stop the others
+ */
+record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> steps) {
+    /** Work that no command of ours does. */
+    interface Work {
+        Work NONE = (clients, out) -> {};
+
+        /** Prints as Kafka's tool does; throws {@link io.lograft.cli.CliFailure}, or what its clients throw. */
+        void run(KafkaToolClients clients, PrintStream out);
+    }
+
+    /**
+     * One command of ours.
+     *
+     * @param command the words after {@code lograft}
+     * @param shape turns its output into that of Kafka's tool
+     * @param isHarmless tells by the result of a command that failed whether Kafka's tool would call it a success
+     */
+    record Step(List<String> command, Output shape, Optional<Predicate<CommandResult>> isHarmless) {
+        Step harmlessIf(Predicate<CommandResult> result) {
+            return new Step(command, shape, Optional.of(result));
+        }
+    }
+
+    /** How a command's output is printed. */
+    sealed interface Output {
+        /** Prints the output unchanged, while the command runs. */
+        Output PASSTHROUGH = new Passthrough();
+
+        /** Prints nothing, because Kafka's tool is silent on success. */
+        Output NOTHING = new FixedText("");
+
+        /** See {@link #PASSTHROUGH}. */
+        record Passthrough() implements Output {}
+
+        /**
+         * Formats the command's result once it has finished.
+         *
+         * @param stdout returns the text for standard output
+         * @param stderr returns the text for standard error
+         */
+        record Formatted(Function<CommandResult, String> stdout, Function<CommandResult, String> stderr)
+                implements Output {}
+
+        /** A fixed text, if the command succeeds. */
+        record FixedText(String text) implements Output {}
+
+        /** Formats each consumed record. */
+        record Records(ConsoleConsumerFormatter format) implements Output {}
+    }
+
+    static TranslatedKafkaCommand of(KafkaToolCommandLine line, Step... steps) {
+        return of(line, List.of(steps));
+    }
+
+    static TranslatedKafkaCommand of(KafkaToolCommandLine line, List<Step> steps) {
+        return new TranslatedKafkaCommand(line, Work.NONE, steps);
+    }
+
+    static TranslatedKafkaCommand by(KafkaToolCommandLine line, Work work) {
+        return new TranslatedKafkaCommand(line, work, List.of());
+    }
+
+    static Step step(KafkaToolCommandLine.Command command, Output output) {
+        return new Step(List.copyOf(command.words()), output, Optional.empty());
+    }
+
+    /** Creates a step whose result is formatted for standard output. */
+    static Step step(KafkaToolCommandLine.Command command, Function<CommandResult, String> stdout) {
+        return step(command, stdout, result -> "");
+    }
+
+    /** Creates a step whose result is formatted for both standard output and standard error. */
+    static Step step(
+            KafkaToolCommandLine.Command command,
+            Function<CommandResult, String> stdout,
+            Function<CommandResult, String> stderr) {
+        return step(command, new Output.Formatted(stdout, stderr));
+    }
+}

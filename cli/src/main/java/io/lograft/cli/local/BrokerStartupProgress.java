@@ -1,0 +1,40 @@
+package io.lograft.cli.local;
+
+import io.lograft.broker.http.StartupWait;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Detects whether a starting broker makes progress, so that the CLI keeps waiting for it. Progress is a newly reported
+ * state, or CPU time spent on local work such as loading classes or recovering logs. CPU time does not count while the
+ * broker waits for others, because polling them uses CPU too. Pure; not thread-safe.
+ */
+public final class BrokerStartupProgress {
+    private static final Duration WORK_STEP = Duration.ofSeconds(1);
+
+    private final Set<ReadyProbe.Readiness> seen = new HashSet<>();
+    private Duration countedCpu = Duration.ZERO;
+
+    /**
+     * True if the broker has made progress since this last returned true.
+     *
+     * @param state from {@link ReadyProbe#state}
+     * @param cpu all CPU time of its process so far
+     */
+    public boolean observe(ReadyProbe.Readiness state, Duration cpu) {
+        boolean isOwnWork =
+                state.equals(ReadyProbe.NO_RESPONSE) || state.waits().contains(StartupWait.LOG_RECOVERY);
+        boolean isProgress =
+                seen.add(state) || (isOwnWork && cpu.minus(countedCpu).compareTo(WORK_STEP) >= 0);
+        if (isProgress) {
+            countedCpu = cpu;
+        }
+        return isProgress;
+    }
+
+    /** The CPU time of a process; zero if the system does not tell. */
+    public static Duration cpuOf(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+}

@@ -1,0 +1,298 @@
+package io.lograft.cli.metadata;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.CommandResult;
+import io.lograft.cli.ConnectedCommand;
+import io.lograft.cli.Main;
+import io.lograft.cli.OwnerOnlyFileWriter;
+import io.lograft.cli.TextTable;
+import io.lograft.cli.broker.MetadataQuorumRestorer;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.LeaderElection;
+import io.lograft.client.Lograft;
+import io.lograft.client.TopicDescription;
+import io.lograft.metadata.command.Feature;
+import io.lograft.model.Amount;
+import io.lograft.model.SealedNames;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code metadata} commands that back up the cluster's metadata, and recover a quorum that has lost its majority.
+ * They appear in the order of their use.
+ */
+final class MetadataBackupCommands {
+    private MetadataBackupCommands() {}
+
+    /** {@code metadata save}. */
+    @Command(
+            name = "save",
+            description = "Save topics, replicas, brokers, settings, users and ACLs to a file. Records are not"
+                    + " saved. This works without a controller.",
+            footer = {"", "Example:", "  lograft metadata save metadata.backup"})
+    static final class Save extends ConnectedCommand {
+        @Parameters(
+                paramLabel = "FILE",
+                description = "The file to write. It is replaced only when the new content is on disk.")
+        private Path file;
+
+        @Override
+        protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
+            OwnerOnlyFileWriter.check(file);
+            byte[] backup = cluster.admin().operations().saveMetadata();
+            if (cluster.admin().describeCluster().controllerId() < 0) {
+                context.err().println("warning: the broker reaches no controller, so others may have newer metadata");
+            }
+            // A backup has the hashes of all passwords.
+            OwnerOnlyFileWriter.write(file, backup);
+            record Saved(String file, int bytes) {}
+            return CommandResult.of(
+                    new Saved(file.toString(), backup.length),
+                    "saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
+        }
+    }
+
+    /** Makes a stopped broker the only voter of a new quorum. */
+    abstract static class NewQuorumCommand implements Callable<Integer> {
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                description = "Configuration of the broker on this machine.")
+        private Path configFile;
+
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that the broker is started with.")
+        private List<String> sets = new ArrayList<>();
+
+        @Option(
+                names = "--execute",
+                description =
+                        "Apply it: LATER CHANGES OF THE METADATA ARE LOST. Default: only show how recent the metadata is.")
+        private boolean isMeant;
+
+        @Option(
+                names = "--without-remote-storage",
+                description =
+                        "Do not read remote storage, which is gone for good. IF IT COMES BACK, LATER UPLOADS ARE DELETED.")
+        private boolean ignoresRemoteStorage;
+
+        @Spec
+        private CommandSpec spec;
+
+        private record Restored(
+                boolean executed,
+                String clusterId,
+                long metadataIndex,
+                Instant timeMs,
+                int topicCount,
+                boolean hasSchemaRegistry,
+                int brokerId,
+                Optional<MetadataQuorumRestorer.RestoredAccess> access,
+                Optional<Uploads> remoteStorage) {}
+
+        private record Uploads(int changedPartitions, List<String> notes) {}
+
+        abstract Optional<Path> backup();
+
+        @Override
+        public final Integer call() throws IOException {
+            CliContext context = CliContext.of(spec);
+            MetadataQuorumRestorer.Restored founded = MetadataQuorumRestorer.restore(
+                    new MetadataQuorumRestorer.Request(
+                            backup(), Optional.ofNullable(configFile), sets, !isMeant, ignoresRemoteStorage),
+                    context.environment());
+            context.print(CommandResult.of(
+                    new Restored(
+                            isMeant,
+                            founded.clusterId(),
+                            founded.index(),
+                            founded.time(),
+                            founded.topicCount(),
+                            founded.hasRegistry(),
+                            founded.brokerId(),
+                            founded.access(),
+                            founded.uploads().map(uploads -> new Uploads(uploads.partitionCount(), uploads.notes()))),
+                    out -> {
+                        out.println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index()
+                                + ", of "
+                                + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
+                                + Amount.of(founded.topicCount(), "topic"));
+                        founded.uploads().ifPresent(uploads -> {
+                            out.println("brought up to date from remote storage: "
+                                    + Amount.of(uploads.partitionCount(), "partition"));
+                            uploads.notes().forEach(note -> out.println("note: " + note));
+                        });
+                        founded.access().ifPresent(access -> warning(access).forEach(out::println));
+                        registryWarning(founded).ifPresent(out::println);
+                        if (isMeant) {
+                            nextSteps(founded).forEach(out::println);
+                        } else {
+                            out.println(
+                                    "nothing was changed; choose the metadata with the highest index, and add --execute");
+                        }
+                    }));
+            return Main.DONE;
+        }
+    }
+
+    /** Returns the warning that older metadata readmits users who have lost access since. */
+    static List<String> warning(MetadataQuorumRestorer.RestoredAccess access) {
+        return List.of(
+                "warning: users, passwords, roles, ACLs and blocks return to that time, so users who lost access since then get it back",
+                "  users with a password, as it was then: " + names(access.passwordUsers()),
+                "  blocked users: " + names(access.blockedUsers())
+                        + "; every other user's certificate or token is accepted",
+                "  ACLs: " + access.aclCount());
+    }
+
+    static Optional<String> registryWarning(MetadataQuorumRestorer.Restored founded) {
+        return founded.hasRegistry()
+                ? Optional.empty()
+                : Optional.of(
+                        "warning: these metadata have no schema registry. If schemas were registered since, their ids"
+                                + " are given again until you import them from the files that the brokers keep");
+    }
+
+    private static String names(List<String> users) {
+        return users.isEmpty() ? "none" : String.join(", ", users);
+    }
+
+    static List<String> nextSteps(MetadataQuorumRestorer.Restored founded) {
+        List<String> steps = new ArrayList<>(List.of(
+                "move metadata.dir of every other broker away; if it is also a log directory, move only its folder \"metadata\"",
+                "start this broker, then all others"));
+        Instant since = founded.time().truncatedTo(ChronoUnit.SECONDS);
+        if (founded.access().isPresent()) {
+            steps.add("repeat every change to users, passwords, roles, ACLs and blocks since "
+                    + since
+                    + "; the access_changed lines in the audit logs of all brokers list them");
+        }
+        steps.add("set every retention again that you have lengthened since " + since + ", or records are deleted");
+        steps.add("lograft metadata resume");
+        steps.add("lograft topic restore NAME, for each deleted topic that you had restored since then");
+        steps.add("lograft metadata add-voter ID, for two others");
+        // Also with a registry in the metadata, because moved replicas are not adopted before metadata version 7.
+        steps.add("before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"
+                + " --from-logs LOG_DIR/unclaimed/N");
+        List<String> lines = new ArrayList<>(List.of("broker " + founded.brokerId() + " is the only voter now. Next:"));
+        for (int at = 0; at < steps.size(); at++) {
+            lines.add("  " + (at + 1) + ". " + steps.get(at));
+        }
+        return lines;
+    }
+
+    /** {@code metadata restore}. */
+    @Command(
+            name = "restore",
+            description =
+                    "Start a new quorum on this machine's broker with saved metadata. All brokers must be stopped.",
+            footer = {"", "Example:", "  lograft metadata restore metadata.backup -c broker.properties --execute"})
+    static final class Restore extends NewQuorumCommand {
+        @Parameters(paramLabel = "FILE", description = "A file that 'metadata save' wrote.")
+        private Path file;
+
+        @Override
+        Optional<Path> backup() {
+            return Optional.of(file);
+        }
+    }
+
+    /** {@code metadata recover}. */
+    @Command(
+            name = "recover",
+            description = "Start a new quorum with the metadata of this machine's voter. All brokers must be stopped.",
+            footer = {"", "Example:", "  lograft metadata recover -c broker.properties --execute"})
+    static final class Recover extends NewQuorumCommand {
+        @Override
+        Optional<Path> backup() {
+            return Optional.empty();
+        }
+    }
+
+    /** {@code metadata resume}. */
+    @Command(
+            name = "resume",
+            description =
+                    "After restore or recover: in each partition without a leader, elect the replica with the most records.",
+            footer = {"", "Example:", "  lograft metadata resume --without 2,3"})
+    static final class Resume extends ConnectedCommand {
+        @Option(
+                names = "--without",
+                paramLabel = "ID",
+                split = ",",
+                description = "Do not wait for these brokers, which are gone or have lost a disk. RECORDS THAT ONLY"
+                        + " THEY HAVE ARE LOST.")
+        private List<Integer> gone = new ArrayList<>();
+
+        @Override
+        protected CommandResult run(CliContext context, Lograft cluster) {
+            Admin admin = cluster.admin();
+            // Replicas may have moved to a broker that had none at the time of the backup.
+            List<Integer> missing = admin.describeCluster().brokers().stream()
+                    .filter(broker -> broker.isFenced() || broker.offlineDirectories() > 0)
+                    .map(ClusterDescription.Broker::id)
+                    .filter(id -> !gone.contains(id))
+                    .toList();
+            if (!missing.isEmpty()) {
+                throw new CliFailure(
+                        "UNSAFE_CHANGE",
+                        "not back with all log directories, and may hold the only copy of some records: broker "
+                                + TextTable.numbers(missing) + "; start them, or accept the loss with --without "
+                                + TextTable.numbers(missing));
+            }
+            int elected = 0;
+            List<TopicPartition> left = new ArrayList<>();
+            for (String topic : waitingTopics(admin)) {
+                for (LeaderElection election : admin.electLeaders(topic, List.of(), LeaderElection.Type.UNCLEAN)) {
+                    if (election.isHeld()) {
+                        elected++;
+                    } else if (election.leader() < 0) {
+                        left.add(new TopicPartition(topic, election.partition()));
+                    }
+                }
+            }
+            record Resumed(int elected, List<String> offline) {}
+            return CommandResult.of(
+                            new Resumed(
+                                    elected, left.stream().map(Object::toString).toList()),
+                            Amount.past(elected, "leader") + " elected")
+                    .then(() -> {
+                        if (!left.isEmpty()) {
+                            throw new CliFailure(
+                                    "NO_ELIGIBLE_LEADER", "there is no live replica of " + Amount.some(left));
+                        }
+                    });
+        }
+
+        /**
+         * Lists the topics that need an election. That includes deleted topics, which need leaders for the last upload
+         * that restore points wait for.
+         */
+        private static List<String> waitingTopics(Admin admin) {
+            List<String> names = new ArrayList<>();
+            ClusterDescription cluster = admin.describeCluster();
+            if (cluster.gaps().awaitsResume() && Feature.SEALED_TOPICS.isSupportedAt(cluster.metadataVersion())) {
+                admin.storage().status("").deletedTopics().stream()
+                        .filter(topic -> !topic.brokersWithLogs().isEmpty())
+                        .forEach(topic -> names.add(SealedNames.of(topic.name(), topic.id())));
+            }
+            admin.describeTopics(List.of()).stream()
+                    .filter(topic -> topic.partitions().stream().anyMatch(TopicDescription.Partition::isOffline))
+                    .forEach(topic -> names.add(topic.name()));
+            return names;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.lograft.cli.mirror;
+
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The checkpoint file that lets an interrupted {@code mirror create --reverse} be rerun after it has deleted topics. It
+ * stays beside the saved records until the mirror has recreated those topics.
+ *
+ * @param recordCount how many records were saved
+ * @param topics by name
+ */
+record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics) {
+
+    /**
+     * A topic as it was when its records were saved.
+     *
+     * @param ends the end offsets of the partitions that were saved
+     * @param settings those that belong to this cluster, which a mirror does not copy
+     */
+    record Topic(String id, SortedMap<Integer, Long> ends, SortedMap<String, String> settings) {}
+
+    /** True if the file with the records has all that this partition has beyond the shared offsets. */
+    boolean covers(TopicPartition partition, String topicId, long endOffset) {
+        Topic topic = topics.get(partition.topic());
+        return topic != null
+                && topic.id().equals(topicId)
+                && Long.valueOf(endOffset).equals(topic.ends().get(partition.partition()));
+    }
+
+    /** The keys are {@code records}, {@code TOPIC/id}, {@code TOPIC/end/PARTITION} and {@code TOPIC/setting/KEY}. */
+    void write(Path file) throws IOException {
+        Properties all = new Properties();
+        all.setProperty("records", Long.toString(recordCount));
+        topics.forEach((name, topic) -> {
+            all.setProperty(name + "/id", topic.id());
+            topic.ends().forEach((partition, end) -> all.setProperty(name + "/end/" + partition, end.toString()));
+            topic.settings().forEach((key, value) -> all.setProperty(name + "/setting/" + key, value));
+        });
+        Path tempFile = file.resolveSibling(file.getFileName() + ".part");
+        try (FileChannel channel = create(tempFile);
+                Writer out = Channels.newWriter(channel, StandardCharsets.UTF_8)) {
+            all.store(out, "An unfinished \"lograft mirror create --reverse\". Repeat that command.");
+            channel.force(true);
+        }
+        publish(tempFile, file);
+    }
+
+    /** Empty if there is no such file. */
+    static Optional<ReverseMirrorCheckpoint> read(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        Properties all = new Properties();
+        try (Reader in = Files.newBufferedReader(file)) {
+            all.load(in);
+        }
+        SortedMap<String, Topic> topics = new TreeMap<>();
+        try {
+            for (Map.Entry<Object, Object> entry : all.entrySet()) {
+                String[] key = entry.getKey().toString().split("/", 3);
+                if (key.length == 3) {
+                    Topic topic = topics.computeIfAbsent(
+                            key[0],
+                            name -> new Topic(all.getProperty(name + "/id", ""), new TreeMap<>(), new TreeMap<>()));
+                    if (key[1].equals("end")) {
+                        topic.ends()
+                                .put(
+                                        Integer.valueOf(key[2]),
+                                        Long.valueOf(entry.getValue().toString()));
+                    } else {
+                        topic.settings().put(key[2], entry.getValue().toString());
+                    }
+                }
+            }
+            return Optional.of(new ReverseMirrorCheckpoint(Long.parseLong(all.getProperty("records")), topics));
+        } catch (NumberFormatException damaged) {
+            throw new IOException(file + " is damaged: " + damaged.getMessage(), damaged);
+        }
+    }
+
+    /** Opens a temporary file, and overwrites any that an interrupted command has left. */
+    static FileChannel create(Path tempFile) throws IOException {
+        return FileChannel.open(
+                tempFile, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+    }
+
+    /** Renames a complete temporary file atomically, and fsyncs its directory. */
+    static void publish(Path tempFile, Path file) throws IOException {
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+            directory.force(true);
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package io.lograft.cli.mirror;
+
+import io.lograft.broker.report.Json;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.consume.RecordJson;
+import io.lograft.client.Admin;
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.MirrorPlan;
+import io.lograft.client.TopicDescription;
+import io.lograft.metadata.setting.MirroredTopicSettingFilter;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Prepares a former source cluster to mirror in the opposite direction, for {@code mirror create --reverse}.
+ *
+ * <p>A topic is kept if both clusters have all its records. Otherwise its extra records are saved to a file, and it is
+ * deleted so that the mirror copies it again. It cannot be truncated, because a log never takes back a committed
+ * offset.
+ *
+ * <p>The command can be rerun after any interruption. The records' file gets its final name only when it is complete
+ * and a {@link ReverseMirrorCheckpoint} is on disk.
+ */
+final class ReverseMirrorPreparer {
+    /** The action for a compacted topic that is deleted in any case, because it may have missed tombstones. */
+    private static final String RECOPY = "recopy";
+
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Lograft cluster;
+    private final Admin admin;
+    private final List<MirrorPlan.Topic> topics;
+    private final Path file;
+    private final Path checkpointFile;
+    private Optional<ReverseMirrorCheckpoint> checkpoint;
+
+    /** The offsets of a partition that the other cluster never got. */
+    private record UnmirroredRange(long fromOffset, long endOffset) {}
+
+    ReverseMirrorPreparer(Lograft cluster, MirrorPlan plan, Path file) throws IOException {
+        this.cluster = cluster;
+        this.admin = cluster.admin();
+        this.topics = plan.topics().stream()
+                .filter(topic ->
+                        topic.action().equals("reverse") || topic.action().equals(RECOPY))
+                .toList();
+        this.file = file;
+        this.checkpointFile = file.resolveSibling(file.getFileName() + ".pending");
+        // No topic is deleted before the records have their file.
+        this.checkpoint = Files.exists(file) ? ReverseMirrorCheckpoint.read(checkpointFile) : Optional.empty();
+    }
+
+    /** Says what {@link #prepare} would do. */
+    List<String> preview() {
+        SortedMap<TopicPartition, UnmirroredRange> ranges = unmirroredRanges();
+        return ranges.isEmpty()
+                ? List.of()
+                : List.of("would save the records of "
+                        + Amount.of(
+                                ranges.values().stream()
+                                        .mapToLong(range -> range.endOffset() - range.fromOffset())
+                                        .sum(),
+                                "offset")
+                        + " to " + file + ", delete " + Amount.some(names(ranges)) + " here, and copy them again");
+    }
+
+    /** Makes the topics read-only, and deletes those with records of their own after it has saved them. */
+    void prepare() throws IOException {
+        // These refusals come before any change.
+        checkFile(unmirroredRanges());
+        topics.forEach(topic -> admin.alterTopic(topic.name(), Map.of("read.only", "true"), List.of()));
+        SortedMap<TopicPartition, UnmirroredRange> ranges = unmirroredRanges();
+        checkFile(ranges);
+        if (!ranges.isEmpty() && checkpoint.isEmpty()) {
+            Path tempFile = file.resolveSibling(file.getFileName() + ".part");
+            long count = save(ranges, tempFile);
+            // A leader learns a moment later that its topic is read-only, and the markers of transactions still arrive.
+            if (!unmirroredRanges().equals(ranges)) {
+                Files.delete(tempFile);
+                throw new CliFailure(
+                        "STILL_WRITTEN",
+                        "records or transaction markers arrived while the topics were saved; run the command again."
+                                + readOnlyTopics());
+            }
+            checkpoint = Optional.of(checkpointOf(ranges, count));
+            checkpoint.get().write(checkpointFile);
+            ReverseMirrorCheckpoint.publish(tempFile, file);
+        }
+        names(ranges).forEach(admin::deleteTopic);
+    }
+
+    /** A sentence for the message of a failure. */
+    private String readOnlyTopics() {
+        return " These topics keep read.only=true meanwhile: "
+                + Amount.some(topics.stream().map(MirrorPlan.Topic::name).toList());
+    }
+
+    /** Refuses to overwrite the file of an earlier run, which may hold the only copy of its records. */
+    private void checkFile(SortedMap<TopicPartition, UnmirroredRange> ranges) {
+        boolean areSaved = ranges.entrySet().stream()
+                .allMatch(rest -> checkpoint
+                        .filter(saved -> saved.covers(
+                                rest.getKey(),
+                                admin.describeTopic(rest.getKey().topic()).id().toString(),
+                                rest.getValue().endOffset()))
+                        .isPresent());
+        if (!areSaved && Files.exists(file)) {
+            throw new CliFailure(
+                    "FILE_EXISTS",
+                    file + " exists, and lacks records of " + Amount.some(names(ranges))
+                            + " that must be saved; name a new file with --save");
+        }
+    }
+
+    private ReverseMirrorCheckpoint checkpointOf(SortedMap<TopicPartition, UnmirroredRange> ranges, long recordCount) {
+        SortedMap<String, ReverseMirrorCheckpoint.Topic> saved = new TreeMap<>();
+        for (String name : names(ranges)) {
+            TopicDescription topic = admin.describeTopic(name);
+            SortedMap<String, String> settings = new TreeMap<>(topic.configs());
+            settings.keySet().removeIf(key -> !MirroredTopicSettingFilter.isClusterLocal(key));
+            saved.put(name, new ReverseMirrorCheckpoint.Topic(topic.id().toString(), new TreeMap<>(), settings));
+        }
+        ranges.forEach((partition, range) ->
+                saved.get(partition.topic()).ends().put(partition.partition(), range.endOffset()));
+        return new ReverseMirrorCheckpoint(recordCount, saved);
+    }
+
+    /** Gives the topics that the mirror has recreated their own settings back. Returns notes for the operator. */
+    List<String> finish() throws IOException {
+        if (checkpoint.isEmpty()) {
+            return List.of();
+        }
+        List<String> notes = new ArrayList<>();
+        notes.add("saved " + Amount.of(checkpoint.get().recordCount(), "record") + " that the source lacks to " + file
+                + ". "
+                + Amount.some(List.copyOf(checkpoint.get().topics().keySet()))
+                + " could not be kept, and will be copied again in full");
+        boolean isComplete = true;
+        for (Map.Entry<String, ReverseMirrorCheckpoint.Topic> topic :
+                checkpoint.get().topics().entrySet()) {
+            SortedMap<String, String> settings = topic.getValue().settings();
+            try {
+                if (!settings.isEmpty()) {
+                    admin.alterTopic(topic.getKey(), settings, List.of());
+                }
+            } catch (LograftException refused) {
+                isComplete = false;
+                notes.add("topic " + topic.getKey() + " lacks its former settings " + settings
+                        + ". Fix the cause, and repeat the command: " + refused.getMessage());
+            }
+        }
+        if (isComplete) {
+            Files.delete(checkpointFile);
+        }
+        return notes;
+    }
+
+    private SortedMap<TopicPartition, UnmirroredRange> unmirroredRanges() {
+        Map<TopicPartition, Long> kept = new HashMap<>();
+        Set<String> outdated = topics.stream()
+                .filter(topic -> topic.action().equals(RECOPY))
+                .map(MirrorPlan.Topic::name)
+                .collect(Collectors.toSet());
+        for (MirrorPlan.Topic topic : topics) {
+            int count = admin.describeTopic(topic.name()).partitions().size();
+            if (count > topic.partitionCount()) {
+                throw new LograftException(
+                        ErrorCode.UNSAFE_CHANGE,
+                        "topic " + topic.name() + " has " + count + " partitions here, and " + topic.partitionCount()
+                                + " at the source; add partitions there first");
+            }
+            for (int number = 0; number < count; number++) {
+                kept.put(
+                        new TopicPartition(topic.name(), number),
+                        number < topic.keptOffsets().size()
+                                ? topic.keptOffsets().get(number)
+                                : 0);
+            }
+        }
+        SortedMap<TopicPartition, UnmirroredRange> ranges = new TreeMap<>();
+        if (!kept.isEmpty()) {
+            admin.endOffsets(kept.keySet(), Isolation.UNCOMMITTED).forEach((partition, end) -> {
+                if (end > kept.get(partition) || outdated.contains(partition.topic())) {
+                    ranges.put(partition, new UnmirroredRange(Math.min(end, kept.get(partition)), end));
+                }
+            });
+        }
+        return ranges;
+    }
+
+    private static List<String> names(SortedMap<TopicPartition, UnmirroredRange> ranges) {
+        return ranges.keySet().stream().map(TopicPartition::topic).distinct().toList();
+    }
+
+    /** Writes the committed records in the form of {@code consume --output json}, and waits until they are on disk. */
+    private long save(SortedMap<TopicPartition, UnmirroredRange> ranges, Path tempFile) throws IOException {
+        Map<TopicPartition, Long> starts = admin.beginningOffsets(ranges.keySet());
+        admin.endOffsets(ranges.keySet(), Isolation.COMMITTED).forEach((partition, stable) -> {
+            if (stable < ranges.get(partition).endOffset()) {
+                throw new LograftException(
+                        ErrorCode.UNSAFE_CHANGE,
+                        "a transaction is open in " + partition
+                                + "; abort it, or wait for its timeout (lograft transaction list --open)."
+                                + readOnlyTopics());
+            }
+        });
+        long count = 0;
+        try (FileChannel channel = ReverseMirrorCheckpoint.create(tempFile);
+                Writer out = Channels.newWriter(channel, StandardCharsets.UTF_8);
+                Consumer consumer = cluster.consumer()) {
+            for (Map.Entry<TopicPartition, UnmirroredRange> rest : ranges.entrySet()) {
+                consumer.assign(rest.getKey());
+                consumer.seek(rest.getKey(), Math.max(rest.getValue().fromOffset(), starts.get(rest.getKey())));
+                count += copy(consumer, rest.getKey(), rest.getValue().endOffset(), out);
+            }
+            out.flush();
+            channel.force(true);
+        }
+        return count;
+    }
+
+    private static long copy(Consumer consumer, TopicPartition partition, long endOffset, Writer out)
+            throws IOException {
+        long count = 0;
+        long deadlineNs = System.nanoTime() + READ_TIMEOUT.toNanos();
+        for (long position = consumer.position(partition);
+                position < endOffset;
+                position = consumer.position(partition)) {
+            for (ConsumerRecord record : consumer.poll(POLL)) {
+                out.write(Json.write(RecordJson.of(record)) + "\n");
+                count++;
+            }
+            if (consumer.position(partition) > position) {
+                deadlineNs = System.nanoTime() + READ_TIMEOUT.toNanos();
+            } else if (System.nanoTime() > deadlineNs) {
+                throw new LograftException(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "offset " + position + " of " + partition + " could not be read in time");
+            }
+        }
+        return count;
+    }
+}

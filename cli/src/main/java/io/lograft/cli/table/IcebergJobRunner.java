@@ -1,0 +1,20 @@
+package io.lograft.cli.table;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.CommandResult;
+import java.io.IOException;
+
+/**
+ * Runs the worker of {@code table run}, which writes topics to Iceberg tables. The module {@code tables} implements it.
+ */
+public interface IcebergJobRunner {
+    /** The stub for a process that was started without the worker's jars. It always fails. */
+    IcebergJobRunner MISSING = (job, context) -> {
+        throw new CliFailure(
+                "UNAVAILABLE", "this process lacks the worker for tables; type \"table run\" directly after lograft");
+    };
+
+    /** Returns when the job is done, or a signal has ended it. */
+    CommandResult run(IcebergExportJob job, CliContext context) throws InterruptedException, IOException;
+}

@@ -1,0 +1,58 @@
+package io.lograft.cli.table;
+
+import io.lograft.cli.CliFailure;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The storage location and catalog to which {@code table run} writes Iceberg tables.
+ *
+ * @param url {@code s3://BUCKET/PREFIX} or {@code file:///DIR}, without a trailing slash; empty if the catalog chooses
+ * @param catalog the URL of a REST catalog
+ */
+public record IcebergTableDestination(Optional<String> url, Optional<String> catalog, String namespace) {
+    public static final String FILE = "file://";
+    static final String GROUP_PREFIX = "lograft-table-";
+
+    /** Creates a destination from option values, which may be null. */
+    static IcebergTableDestination of(String to, String catalog, String namespace) {
+        if (catalog != null && !catalog.matches("https?://[^\\s/@]+(/\\S*)?")) {
+            throw new CliFailure(CliFailure.USAGE, "--catalog must be an http:// or https:// URL without a password");
+        }
+        return new IcebergTableDestination(
+                Optional.ofNullable(to).map(IcebergTableDestination::urlOf),
+                Optional.ofNullable(catalog).map(IcebergTableDestination::withoutLastSlash),
+                namespace);
+    }
+
+    private static String urlOf(String to) {
+        if (to.matches("s3://[^/]+(/.*)?")) {
+            return withoutLastSlash(to).replaceAll("(?<!:)/{2,}", "/");
+        }
+        if (to.isEmpty() || (to.contains("://") && !to.startsWith(FILE + "/"))) {
+            throw new CliFailure(CliFailure.USAGE, "--to must be a directory, file:///DIR or s3://BUCKET/PREFIX");
+        }
+        return withoutLastSlash(FILE
+                + Path.of(to.replaceFirst("^file:(//)?", "")).toAbsolutePath().normalize());
+    }
+
+    private static String withoutLastSlash(String url) {
+        return url.replaceFirst("(?<=[^/:])/+$", "");
+    }
+
+    /** Returns the default consumer group, which is the same for all workers with this destination. */
+    String defaultGroup() {
+        String identity = catalog.map(address -> address + " " + namespace).orElseGet(url::orElseThrow);
+        return GROUP_PREFIX
+                + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
+                        .toString()
+                        .substring(0, 8);
+    }
+
+    /** Returns a topic's table name in the catalog, or its location if there is no catalog. */
+    public String nameOf(String topic) {
+        return catalog.isPresent() ? namespace + "." + topic : url.orElseThrow() + "/" + topic;
+    }
+}

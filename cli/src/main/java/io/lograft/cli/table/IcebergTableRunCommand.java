@@ -1,0 +1,187 @@
+package io.lograft.cli.table;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.DurationConverter;
+import io.lograft.cli.Main;
+import io.lograft.cli.SchemaRegistryResolver;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code table run}: runs a worker that writes the committed records of topics to Iceberg tables, exactly once. */
+@Command(
+        name = "run",
+        description = {
+            "Write each committed record of topics to an Iceberg table, exactly once.",
+            "It begins at the first record, and takes the columns from the schema registry. Workers with the same"
+                    + " destination share the topics."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  lograft table run --topic orders --to lake --until-end",
+            "  lograft table run --topic orders --to s3://lake/shop --s3-region eu-west-1"
+        })
+final class IcebergTableRunCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--topic",
+            required = true,
+            arity = "1..*",
+            split = ",",
+            paramLabel = "TOPIC",
+            description = "The topics. Each gets a table of its name.")
+    private List<String> topics;
+
+    @Option(
+            names = "--to",
+            paramLabel = "DIR|URL",
+            description = "A directory, or s3://BUCKET/PREFIX. The table of topic T is at URL/T. Leave it out to let a"
+                    + " catalog choose.")
+    private String to;
+
+    @Option(names = "--catalog", paramLabel = "URL", description = "An Iceberg REST catalog. Default: none.")
+    private String catalog;
+
+    @Option(
+            names = "--namespace",
+            paramLabel = "NAME",
+            description = "The tables' namespace in the catalog. Default: lograft.")
+    private String namespace;
+
+    @Option(
+            names = "--catalog-config",
+            paramLabel = "FILE",
+            description = "Iceberg's properties for the catalog, such as warehouse, token or credential.")
+    private Path catalogConfig;
+
+    @Option(names = "--until-end", description = "End when the tables have all records that are committed now.")
+    private boolean isUntilEnd;
+
+    @Option(
+            names = "--commit-interval",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "How often new records are committed to a table. Default: 1m.")
+    private Duration commitInterval = Duration.ofMinutes(1);
+
+    @Option(
+            names = "--upkeep-interval",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "How often small files are merged and snapshots expire. 0 leaves that to the catalog."
+                    + " Default: 1h.")
+    private Duration upkeepInterval = Duration.ofHours(1);
+
+    @Option(
+            names = "--subject",
+            paramLabel = "SUBJECT",
+            description = "Decode values that have no schema id by the newest version of this subject.")
+    private String subject;
+
+    @Option(
+            names = "--accept-gap",
+            description = "Continue if retention has deleted records that a table lacks, and note them in the table.")
+    private boolean acceptsGaps;
+
+    @Option(
+            names = "--adopt",
+            arity = "0..1",
+            fallbackValue = "auto",
+            paramLabel = "auto|offsets|start",
+            description = "Continue a table that was written from another cluster or topic: at its offsets, or at the"
+                    + " topic's start. Without a value, a restored topic continues and a recreated one starts again.")
+    private IcebergExportJob.Adoption adoption;
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description = "The workers' consumer group. Default: lograft-table- and a hash of the destination.")
+    private String group;
+
+    @Option(
+            names = "--s3-endpoint",
+            paramLabel = "URL",
+            description = "The address of a store other than Amazon S3. Default: $AWS_ENDPOINT_URL.")
+    private String endpoint;
+
+    @Option(names = "--s3-region", paramLabel = "REGION", description = "The bucket's region. Default: $AWS_REGION.")
+    private String region;
+
+    @Option(
+            names = "--s3-credentials",
+            paramLabel = "SOURCE",
+            description = "The only source of keys: environment, file:PATH, web-identity, container or instance."
+                    + " Default: environment.")
+    private String credentials = "environment";
+
+    @Option(
+            names = "--schema-registry",
+            paramLabel = "URL",
+            description = "Another schema registry, as for consume --decode.")
+    private String registry;
+
+    @Option(
+            names = "--schema-registry-security",
+            paramLabel = "DIR",
+            description = "That registry's security directory.")
+    private Path registrySecurity;
+
+    @Override
+    public Integer call() throws InterruptedException, IOException {
+        CliContext context = CliContext.of(spec);
+        context.print(Main.tablesOf(spec).run(job(context.environment()), context));
+        return 0;
+    }
+
+    private IcebergExportJob job(Map<String, String> environment) {
+        require(to != null || catalog != null, "--to is missing; name a directory or s3://BUCKET/PREFIX");
+        require(
+                catalog != null || (namespace == null && catalogConfig == null),
+                "--namespace and --catalog-config need --catalog");
+        require(commitInterval.isPositive(), "--commit-interval must be more than 0");
+        IcebergTableDestination destination =
+                IcebergTableDestination.of(to, catalog, Objects.requireNonNullElse(namespace, "lograft"));
+        return new IcebergExportJob(
+                topics.stream().distinct().toList(),
+                destination,
+                Optional.ofNullable(catalogConfig),
+                new IcebergExportJob.Bucket(
+                        first(endpoint, environment.get("AWS_ENDPOINT_URL_S3"), environment.get("AWS_ENDPOINT_URL")),
+                        first(region, environment.get("AWS_REGION"), environment.get("AWS_DEFAULT_REGION")),
+                        credentials),
+                Objects.requireNonNullElseGet(group, destination::defaultGroup),
+                new SchemaRegistryResolver(Optional.ofNullable(registry), Optional.ofNullable(registrySecurity)),
+                Optional.ofNullable(subject),
+                commitInterval,
+                upkeepInterval,
+                Optional.ofNullable(adoption),
+                acceptsGaps,
+                isUntilEnd);
+    }
+
+    private static Optional<String> first(String... values) {
+        return Stream.of(values)
+                .filter(value -> value != null && !value.isBlank())
+                .findFirst();
+    }
+
+    private void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), otherwise);
+        }
+    }
+}

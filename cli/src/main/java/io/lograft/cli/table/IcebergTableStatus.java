@@ -1,0 +1,98 @@
+package io.lograft.cli.table;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.lograft.broker.report.Json;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The status that a worker reports for an Iceberg table. It is stored as the metadata of the group's committed offset
+ * for partition 0, so that it can be read while the table is unreachable.
+ *
+ * @param reason why the table does not advance; empty if it does
+ * @param errorRows the rows whose record could not be decoded
+ */
+public record IcebergTableStatus(
+        String table, State state, String reason, long rows, long errorRows, Optional<Instant> lastCommit) {
+    /** An offset's metadata may have 4,096 bytes, and JSON needs up to six for a character. */
+    private static final int REASON_CHARS_MAX = 450;
+
+    private static final int TABLE_CHARS_MAX = 200;
+    private static final String MEMBER_PREFIX = "table:";
+    private static final int MEMBER_CHARS_MAX = 255;
+
+    public enum State {
+        RUNNING,
+        /** Something has failed, and the worker retries. */
+        WAITING,
+        /** A person has to act. */
+        STOPPED;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Returns the status of a table that has not been read yet. */
+    public static IcebergTableStatus unread(String table) {
+        return new IcebergTableStatus(table, State.RUNNING, "", 0, 0, Optional.empty());
+    }
+
+    public IcebergTableStatus withState(State next, String why) {
+        return new IcebergTableStatus(table, next, why, rows, errorRows, lastCommit);
+    }
+
+    public String encoded() {
+        return Json.write(new IcebergTableStatus(
+                cut(table, TABLE_CHARS_MAX), state, cut(reason, REASON_CHARS_MAX), rows, errorRows, lastCommit));
+    }
+
+    private static String cut(String text, int charsMax) {
+        return text.length() > charsMax ? text.substring(0, charsMax) + "…" : text;
+    }
+
+    /** Parses an offset's metadata. Returns empty if another program wrote it, or the group's offsets were reset. */
+    public static Optional<IcebergTableStatus> decode(String metadata) {
+        try {
+            JsonObject json = JsonParser.parseString(metadata).getAsJsonObject();
+            if (!json.keySet().containsAll(List.of("table", "state", "reason", "rows", "errorRows", "lastCommit"))) {
+                return Optional.empty();
+            }
+            return Optional.of(new IcebergTableStatus(
+                    json.get("table").getAsString(),
+                    State.valueOf(json.get("state").getAsString().toUpperCase(Locale.ROOT)),
+                    json.get("reason").getAsString(),
+                    json.get("rows").getAsLong(),
+                    json.get("errorRows").getAsLong(),
+                    Optional.of(json.get("lastCommit"))
+                            .filter(time -> !time.isJsonNull())
+                            .map(time -> Instant.ofEpochMilli(time.getAsLong()))));
+        } catch (JsonParseException
+                | IllegalStateException
+                | IllegalArgumentException
+                | UnsupportedOperationException foreign) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns a worker's client id, which lists as many of its topics as fit, because a deleted topic has no offset to
+     * carry a status.
+     */
+    public static String clientIdFor(Collection<String> topics) {
+        String all = MEMBER_PREFIX + String.join(",", topics) + ",";
+        return all.substring(0, all.lastIndexOf(',', MEMBER_CHARS_MAX));
+    }
+
+    static List<String> topicsIn(String clientId) {
+        return clientId.startsWith(MEMBER_PREFIX)
+                ? List.of(clientId.substring(MEMBER_PREFIX.length()).split(",", -1))
+                : List.of();
+    }
+}

@@ -1,0 +1,59 @@
+package io.lograft.cli.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.cli.OwnerOnlyFileWriter;
+import io.lograft.cli.broker.MetadataQuorumRestorer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MetadataBackupCommandsTest {
+    @Test
+    void onlyItsOwnerCanReadABackupEvenIfItReplacesAnOpenOne(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("metadata.backup"), "former");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
+        OwnerOnlyFileWriter.write(file, new byte[] {1});
+
+        assertThat(file).hasBinaryContent(new byte[] {1});
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        assertThat(directory.toFile().list()).containsExactly("metadata.backup");
+    }
+
+    @Test
+    void aRestoreNamesItsUsersAndHasAccessRepairedBeforeTheResume() {
+        MetadataQuorumRestorer.RestoredAccess access =
+                new MetadataQuorumRestorer.RestoredAccess(List.of("alice", "bob"), List.of(), 3);
+        MetadataQuorumRestorer.Restored founded = new MetadataQuorumRestorer.Restored(
+                "id", 7, Instant.parse("2026-01-02T03:04:05Z"), 1, true, 2, Optional.of(access), Optional.empty());
+
+        assertThat(String.join("\n", MetadataBackupCommands.warning(access)))
+                .contains("get it back", "alice, bob", "blocked users: none", "ACLs: 3");
+        assertThat(String.join("\n", MetadataBackupCommands.nextSteps(founded)))
+                .containsSubsequence(
+                        "3. repeat",
+                        "2026-01-02T03:04:05Z",
+                        "access_changed",
+                        "4. set every retention",
+                        "5. lograft metadata resume",
+                        "6. lograft topic restore");
+    }
+
+    @Test
+    void aRestoreFromBeforeTheFirstSchemaSaysHowToGetTheSchemasBack() {
+        MetadataQuorumRestorer.Restored founded = new MetadataQuorumRestorer.Restored(
+                "id", 7, Instant.EPOCH, 1, false, 2, Optional.empty(), Optional.empty());
+
+        assertThat(MetadataBackupCommands.registryWarning(founded).orElseThrow())
+                .contains("their ids are given again");
+        assertThat(MetadataBackupCommands.nextSteps(founded).getLast())
+                .contains("before you start producers", "lograft schema import --from-logs");
+    }
+}

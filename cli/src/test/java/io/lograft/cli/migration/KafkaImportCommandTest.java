@@ -1,0 +1,185 @@
+package io.lograft.cli.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.journal.JournalId;
+import io.lograft.broker.log.journal.JournaledSegmentMark;
+import io.lograft.cli.Main;
+import io.lograft.cli.migration.files.KafkaConsumerOffsetsReader.Commit;
+import io.lograft.client.Lograft;
+import io.lograft.client.fake.FakeCluster;
+import io.lograft.client.fake.FakeGroupAdmin;
+import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.RecordBatch;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The source has ten batches of one record, from 1970. */
+@Timeout(60)
+class KafkaImportCommandTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    @TempDir
+    Path kafka;
+
+    private final FakeGroupAdmin groups = new FakeGroupAdmin();
+    private final FakeCluster cluster = groups.cluster(1);
+    private String printed;
+
+    @BeforeEach
+    void writeSource() throws IOException {
+        cluster.metadataVersion = 2;
+        ByteArrayOutputStream segment = new ByteArrayOutputStream();
+        for (int offset = 0; offset < 10; offset++) {
+            segment.writeBytes(batch(offset, "old-" + offset));
+        }
+        Path partition = Files.createDirectory(kafka.resolve("orders-0"));
+        Files.write(partition.resolve("00000000000000000000.log"), segment.toByteArray());
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void recordsOfAProducerAreNotTakenForProgress() {
+        arriveFirst("old-0", "new", "old-2");
+        assertThat(run("--allow-deletion")).isOne();
+        assertThat(printed).contains("orders-0 has another record at offset 1: something else writes to it");
+        assertThat(cluster.records(ORDERS)).hasSize(3);
+
+        assertThat(run("--allow-deletion")).isOne();
+        assertThat(printed).contains("topic orders has other records: partition 0 differs from this Kafka at offset 1");
+    }
+
+    @Test
+    void recordsOfAnEarlierAttemptAreNotWrittenAgain() {
+        arriveFirst("old-0", "old-1");
+        assertThat(run("--allow-deletion")).as(() -> printed).isZero();
+        assertThat(cluster.records(ORDERS))
+                .hasSize(10)
+                .allMatch(record -> new String(record.value(), UTF_8).equals("old-" + record.offset()));
+        assertThat(run()).as(() -> printed).isZero();
+    }
+
+    @Test
+    void otherRecordsThatWereDeletedAreNotTakenForProgress() {
+        arriveFirst("new", "new");
+        assertThat(run("--allow-deletion")).isOne();
+        cluster.deleteRecordsBelow(ORDERS, 2);
+        assertThat(run("--allow-deletion")).isOne();
+        assertThat(printed).contains("partition 0 begins at offset 2 here and at 0 in Kafka");
+    }
+
+    @Test
+    void recordsThatRetentionWouldDeleteAreRefused() {
+        assertThat(run("--dry-run")).isOne();
+        assertThat(printed).containsPattern("orders +delete \\(this cluster's default\\) +604800000 ");
+        assertThat(run()).isOne();
+        assertThat(printed)
+                .contains("orders-0: retention.ms=604800000 (from this cluster's default) deletes its oldest records")
+                .contains("nothing was written");
+        assertThat(run("--dry-run", "--config", "retention.ms=-1")).isZero();
+        assertThat(printed).contains("-1 (--config)");
+    }
+
+    @Test
+    void aNegativeOffsetIsNoneAndCostsNoOther() {
+        cluster.createTopic("orders", 2);
+        groups.group("billing", "consumer", 1);
+        TopicPartition second = new TopicPartition("orders", 1);
+        try (Lograft client = Lograft.connect(cluster.bootstrap())) {
+            assertThat(new GroupOffsetImporter(client)
+                            .run("billing", Map.of(ORDERS, new Commit(-2, ""), second, new Commit(5, ""))))
+                    .isEqualTo(new GroupOffsetImporter.Result("billing", 1, 0, 1, ""));
+        }
+        assertThat(groups.committed("billing", second)).isEqualTo(5);
+        assertThat(groups.committed("billing", ORDERS)).isNull();
+    }
+
+    @Test
+    void aCopyThatLacksItsJournalIsRefusedEvenIfAnotherOneIsLonger(@TempDir Path crashed) throws IOException {
+        Path partition = Files.createDirectory(crashed.resolve("orders-0"));
+        Files.write(partition.resolve("00000000000000000000.log"), batch(0, "old-0"));
+        Files.createFile(partition.resolve(new JournaledSegmentMark(0, new JournalId(7), 1).fileName()));
+
+        assertThat(run(crashed.toString(), "--allow-deletion")).isOne();
+        assertThat(printed)
+                .contains(
+                        partition + " may lack records that only the journal has",
+                        "missing or damaged",
+                        "nothing was written");
+
+        assertThat(run(crashed.toString(), "--allow-deletion", "--incomplete")).isOne();
+        assertThat(cluster.records(ORDERS)).hasSize(10);
+    }
+
+    @Test
+    void aPartitionOfALograftThatBeginsLateIsNamed() throws IOException {
+        Path partition = Files.createDirectory(kafka.resolve("tiered-0"));
+        Files.write(partition.resolve("00000000000000000050.log"), batch(50, "local"));
+        assertThat(run("--allow-deletion", "--dry-run")).as(() -> printed).isZero();
+        assertThat(printed).as("Kafka's files tell where a log starts").doesNotContain("remote storage");
+
+        for (Path each : List.of(partition, kafka.resolve("orders-0"))) {
+            Files.writeString(each.resolve("partition.metadata"), "version: 0\nflush_mode: commit\n");
+        }
+        assertThat(run("--allow-deletion", "--dry-run")).as(() -> printed).isZero();
+        assertThat(printed).contains("tiered-0 begins at offset 50").containsOnlyOnce("remote storage");
+    }
+
+    @Test
+    void theRegistrysTopicIsLeftToItsOwnImport() throws IOException {
+        Path partition = Files.createDirectory(kafka.resolve("__schemas-0"));
+        Files.write(partition.resolve("00000000000000000000.log"), batch(0, "a schema"));
+
+        assertThat(run("--allow-deletion")).as(() -> printed).isZero();
+
+        assertThat(printed).containsOnlyOnce("__schemas").contains("lograft schema import --from-logs");
+        assertThat(cluster.records(ORDERS)).hasSize(10);
+    }
+
+    /** These records reach the log just before the first request of the import. */
+    private void arriveFirst(String... values) {
+        cluster.beforeImport = partition -> {
+            cluster.beforeImport = later -> {};
+            List.of(values).forEach(value -> partition.append(batch(0, value)));
+        };
+    }
+
+    private static byte[] batch(long offset, String value) {
+        BatchBuilder builder = new BatchBuilder(1_000);
+        builder.append(1, null, value.getBytes(UTF_8));
+        RecordBatch batch = RecordBatch.of(builder.build(BatchOptions.plain(Compression.NONE)));
+        batch.assign(offset, 1);
+        byte[] bytes = new byte[batch.sizeBytes()];
+        batch.bytes().get(bytes);
+        return bytes;
+    }
+
+    private int run(String... options) {
+        List<String> words = new ArrayList<>(List.of("-b", cluster.bootstrap(), "kafka", "import", kafka.toString()));
+        words.addAll(List.of(options));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(bytes, true, UTF_8);
+        int status = Main.run(words.toArray(String[]::new), Map.of(), stream, stream);
+        printed = bytes.toString(UTF_8);
+        return status;
+    }
+}

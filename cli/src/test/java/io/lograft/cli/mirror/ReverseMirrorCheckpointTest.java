@@ -1,0 +1,44 @@
+package io.lograft.cli.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ReverseMirrorCheckpointTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders.eu", 1);
+    private static final ReverseMirrorCheckpoint JOURNAL = new ReverseMirrorCheckpoint(
+            3,
+            new TreeMap<>(Map.of(
+                    ORDERS.topic(),
+                    new ReverseMirrorCheckpoint.Topic(
+                            "first",
+                            new TreeMap<>(Map.of(1, 13L)),
+                            new TreeMap<>(Map.of("remote.storage.enable", "true", "local.retention.ms", "5"))))));
+
+    @Test
+    void aRepeatedCommandFindsTheSettingsOfTheDeletedTopics(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("saved.pending");
+        Files.writeString(directory.resolve("saved.pending.part"), "left by an interrupted command\n".repeat(100));
+        assertThat(ReverseMirrorCheckpoint.read(file)).isEmpty();
+
+        JOURNAL.write(file);
+
+        assertThat(ReverseMirrorCheckpoint.read(file)).contains(JOURNAL);
+    }
+
+    @Test
+    void onlyTheVeryRecordsThatWereSavedMayBeDeleted() {
+        assertThat(JOURNAL.covers(ORDERS, "first", 13)).isTrue();
+        assertThat(JOURNAL.covers(ORDERS, "first", 14)).isFalse();
+        assertThat(JOURNAL.covers(ORDERS, "recreated", 13)).isFalse();
+        assertThat(JOURNAL.covers(new TopicPartition(ORDERS.topic(), 0), "first", 13))
+                .isFalse();
+    }
+}

@@ -1,0 +1,53 @@
+package io.lograft.cli.table;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class IcebergTableStatusTest {
+    @Test
+    void aNoteComesBackAndOtherMetadataIsNone() {
+        IcebergTableStatus note = new IcebergTableStatus(
+                "lake.größe", IcebergTableStatus.State.WAITING, "\"why\"", 7, 1, Optional.of(Instant.EPOCH));
+
+        assertThat(IcebergTableStatus.decode(note.encoded())).contains(note);
+        assertThat(Stream.of("", "{", "[]", "{\"table\":1}", note.encoded().replace("waiting", "later")))
+                .allMatch(text -> IcebergTableStatus.decode(text).isEmpty());
+    }
+
+    @Test
+    void anyNoteFitsIntoTheMetadataOfAnOffset() {
+        String worst = "\1".repeat(5_000);
+
+        assertThat(IcebergTableStatus.unread(worst)
+                        .withState(IcebergTableStatus.State.STOPPED, worst)
+                        .encoded()
+                        .getBytes(UTF_8))
+                .hasSizeLessThanOrEqualTo(4_096);
+    }
+
+    @Test
+    void aClientIdHasWholeNamesOnly() {
+        String longest = "t".repeat(249);
+
+        assertThat(IcebergTableStatus.topicsIn(IcebergTableStatus.clientIdFor(List.of("a", "b", longest))))
+                .containsExactly("a", "b");
+        assertThat(IcebergTableStatus.clientIdFor(List.of(longest, "a"))).hasSize(255);
+    }
+
+    @Test
+    void eachSpellingOfADestinationHasTheSameGroup() {
+        assertThat(Stream.of("/lake/shop", "file:///lake/shop/", "/lake/./shop")
+                        .map(to ->
+                                IcebergTableDestination.of(to, null, "lograft").defaultGroup())
+                        .distinct())
+                .hasSize(1)
+                .doesNotContain(
+                        IcebergTableDestination.of("/lake", null, "lograft").defaultGroup());
+    }
+}

@@ -1,0 +1,62 @@
+package io.lograft.client.core.group;
+
+import io.lograft.client.assign.Assignor;
+import java.util.List;
+
+/**
+ * The group settings of an SDK consumer: its ids, assignors and timeouts.
+ *
+ * @param groupId the group
+ * @param instanceId empty: a dynamic member
+ * @param clientId a name for people
+ * @param assignor how the coordinator assigns; empty: the broker's choice
+ * @param assignors how members assign, by the classic protocol; empty: the coordinator does
+ * @param sessionTimeoutMs 0: the broker's default
+ * @param rebalanceTimeoutMs 0: the broker's default
+ * @param maxPollIntervalMs a member whose application does not poll for this long leaves
+ */
+public record GroupMemberSettings(
+        String groupId,
+        String instanceId,
+        String clientId,
+        String assignor,
+        List<Assignor> assignors,
+        int sessionTimeoutMs,
+        int rebalanceTimeoutMs,
+        long maxPollIntervalMs) {
+    private static final int SESSION_MS_DEFAULT = 10_000;
+    private static final int REBALANCE_MS_DEFAULT = 60_000;
+    private static final long HEARTBEAT_MS_MAX = 1_000;
+
+    public GroupMemberSettings {
+        assignors = List.copyOf(assignors);
+    }
+
+    /** True where the members assign. */
+    public boolean isClassic() {
+        return !assignors.isEmpty();
+    }
+
+    /** The session timeout that a classic member joins with. */
+    public int classicSessionMs() {
+        return sessionTimeoutMs == 0 ? SESSION_MS_DEFAULT : sessionTimeoutMs;
+    }
+
+    /** The rebalance timeout that a classic member joins with. */
+    public int classicRebalanceMs() {
+        return rebalanceTimeoutMs == 0 ? REBALANCE_MS_DEFAULT : rebalanceTimeoutMs;
+    }
+
+    /** Creates the state machine for the member's protocol. {@code memberId} must be unique. */
+    public GroupMemberStateMachine newMembership(String memberId) {
+        MembershipConfig config = new MembershipConfig(memberId, instanceId, maxPollIntervalMs);
+        return isClassic()
+                ? new ClassicMembership(config, assignors, classicHeartbeatMs())
+                : new GroupMembership(config);
+    }
+
+    /** A rebalance waits for the heartbeats of all members, so these come more often than the session needs. */
+    private long classicHeartbeatMs() {
+        return Math.max(1, Math.min(HEARTBEAT_MS_MAX, classicSessionMs() / 3));
+    }
+}

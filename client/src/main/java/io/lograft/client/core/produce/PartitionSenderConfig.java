@@ -1,0 +1,70 @@
+package io.lograft.client.core.produce;
+
+/**
+ * The configuration of a producer's {@link PartitionSender}.
+ *
+ * @param inFlightMax greatest number of unacknowledged batches; the brokers recognise retries of the last five
+ * @param lingerMs how long an open batch may wait for more records while others are in flight
+ * @param deliveryTimeoutMs after this time since its first record a batch fails
+ * @param suspectAfterMs after this time without a response the leader counts as hung, and metadata is requested from
+ *     another broker
+ * @param isIdempotent retries leave no duplicates; else only one batch is in flight, so that retries keep the order
+ * @param expectsAcks false for acks=none: a batch counts as done once it was sent
+ * @param namedId the id of a named producer, or {@link #NO_NAME}
+ * @param lingerMinMs how long an open batch waits even with none in flight, unless other partitions' batches are sent
+ */
+public record PartitionSenderConfig(
+        int inFlightMax,
+        long lingerMs,
+        long deliveryTimeoutMs,
+        long suspectAfterMs,
+        boolean isIdempotent,
+        boolean expectsAcks,
+        long namedId,
+        long lingerMinMs) {
+    /** Brokers keep this many batches per producer and partition to detect duplicates. */
+    public static final int IN_FLIGHT_MAX = 5;
+
+    /** The id of a producer without a name. */
+    public static final long NO_NAME = -1;
+
+    public PartitionSenderConfig {
+        if (inFlightMax < 1 || inFlightMax > IN_FLIGHT_MAX) {
+            throw new IllegalArgumentException(
+                    "batches in flight must be 1 to " + IN_FLIGHT_MAX + ", not " + inFlightMax);
+        }
+        if (lingerMs < 0 || lingerMinMs < 0 || deliveryTimeoutMs <= 0 || suspectAfterMs <= 0) {
+            throw new IllegalArgumentException("times of a sender must be positive");
+        }
+        if (namedId != NO_NAME && (isIdempotent || !expectsAcks)) {
+            throw new IllegalArgumentException("a named producer sets its own sequences and needs acknowledgements");
+        }
+    }
+
+    /** Creates a configuration without a minimum linger. */
+    public PartitionSenderConfig(
+            int inFlightMax,
+            long lingerMs,
+            long deliveryTimeoutMs,
+            long suspectAfterMs,
+            boolean isIdempotent,
+            boolean expectsAcks,
+            long namedId) {
+        this(inFlightMax, lingerMs, deliveryTimeoutMs, suspectAfterMs, isIdempotent, expectsAcks, namedId, 0);
+    }
+
+    /** Creates a configuration without a minimum linger, for a producer that is not named. */
+    public PartitionSenderConfig(
+            int inFlightMax,
+            long lingerMs,
+            long deliveryTimeoutMs,
+            long suspectAfterMs,
+            boolean isIdempotent,
+            boolean expectsAcks) {
+        this(inFlightMax, lingerMs, deliveryTimeoutMs, suspectAfterMs, isIdempotent, expectsAcks, NO_NAME);
+    }
+
+    public boolean isNamed() {
+        return namedId != NO_NAME;
+    }
+}

@@ -1,0 +1,69 @@
+package io.lograft.client.core.queue;
+
+import io.lograft.client.core.WarningSchedule;
+import io.lograft.model.Failure;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Decides when a queue worker warns that some records cannot be delivered. Each leader is tracked separately, so that
+ * records from one do not hide failures of another. Owned by: client loop.
+ */
+public final class QueueWorkerWarnings {
+    private final String queue;
+    private final WarningSchedule schedule = new WarningSchedule();
+    private final Map<Integer, WarningSchedule> failingLeaders = new HashMap<>();
+    private final Map<Integer, String> lastFailures = new TreeMap<>();
+
+    /** The warning of each partition without a leader, by the partition's name. */
+    private final Map<String, String> leaderless = new TreeMap<>();
+
+    public QueueWorkerWarnings(String queue) {
+        this.queue = queue;
+    }
+
+    /** Sets the leaders of the queue's partitions, with -1 for none. */
+    public void assign(Map<TopicPartition, Integer> leaders) {
+        failingLeaders.keySet().retainAll(leaders.values());
+        lastFailures.keySet().retainAll(leaders.values());
+        leaderless.clear();
+        leaders.forEach((partition, leader) -> {
+            if (leader < 0) {
+                leaderless.put(partition.toString(), "partition " + partition + " has no leader; waiting for one");
+            }
+        });
+    }
+
+    /**
+     * Records a retried failure, and returns its warning if one is due. A busy worker sends no requests, so only
+     * another failure shows that the problem persists.
+     */
+    public List<String> failed(int leader, Failure failure, long nowMs) {
+        String warning = "queue " + queue + " gives no records at broker " + leader + ", retrying: " + failure;
+        lastFailures.put(leader, warning);
+        return failingLeaders
+                .computeIfAbsent(leader, id -> new WarningSchedule())
+                .dueWarnings(Map.of(queue, warning), nowMs);
+    }
+
+    /** Records that a leader has served all of its partitions. */
+    public void answered(int leader) {
+        failingLeaders.remove(leader);
+        lastFailures.remove(leader);
+    }
+
+    /** Returns the due warnings of partitions without a leader. Call it about once a second. */
+    public List<String> due(long nowMs) {
+        return schedule.dueWarnings(leaderless, nowMs);
+    }
+
+    /** Returns all present problems, also those that have not lasted long enough for a warning. */
+    public List<String> current() {
+        return Stream.concat(leaderless.values().stream(), lastFailures.values().stream())
+                .toList();
+    }
+}

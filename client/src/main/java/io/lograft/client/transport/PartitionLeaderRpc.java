@@ -1,0 +1,20 @@
+package io.lograft.client.transport;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.client.core.ClusterView;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * An RPC that the SDK splits among partition leaders. Both functions run on the client loop.
+ *
+ * @param request builds one leader's request for these partitions, which the view contains
+ * @param replies splits a response into one reply for each partition, in request order. A reply may have both a result
+ *     and a failure
+ */
+public record PartitionLeaderRpc<Q, R, A>(
+        MethodDescriptor<Q, R> method,
+        BiFunction<ClusterView, List<TopicPartition>, Q> request,
+        Function<R, List<ClientRpcSender.Reply<A>>> replies) {}

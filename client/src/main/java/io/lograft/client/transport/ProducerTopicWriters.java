@@ -1,0 +1,96 @@
+package io.lograft.client.transport;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.model.Failure;
+import io.lograft.model.TopicId;
+import io.lograft.record.Murmur2;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Holds a producer's {@link ProducerPartitionWriter} for each partition of a topic, and chooses one for each record by
+ * its key's hash. Keyless records stick to one partition until it has had a batch's worth or is idle. Immutable, except
+ * for the deleted flag and the sticky partition, on which races are harmless.
+ */
+public final class ProducerTopicWriters {
+    private static final long SEQUENCES_TOGETHER = 1_000;
+
+    private final TopicId id;
+    private final List<ProducerPartitionWriter> writers;
+    private final Failure stoppedBy;
+    private volatile int sticky;
+    /** True once the topic's deletion has closed these writers. A restore brings the topic back with the same id. */
+    private volatile boolean isGone;
+
+    ProducerTopicWriters(TopicId id, List<ProducerPartitionWriter> writers, Failure stoppedBy) {
+        this.id = id;
+        this.stoppedBy = stoppedBy;
+        this.writers = List.copyOf(writers);
+        this.sticky = ThreadLocalRandom.current().nextInt(writers.size());
+    }
+
+    /** Returns false if the topic needs new writers, because it was deleted. */
+    boolean isValidFor(TopicId topic) {
+        return id.equals(topic) && !isGone;
+    }
+
+    /** Marks the topic as deleted, if this writer is one of its own. */
+    ProducerTopicWriters afterDeletionAt(ProducerPartitionWriter lane) {
+        int partition = lane.partition().partition();
+        if (partition < writers.size() && writers.get(partition).equals(lane)) {
+            isGone = true;
+        }
+        return this;
+    }
+
+    List<ProducerPartitionWriter> all() {
+        return writers;
+    }
+
+    /**
+     * Returns the failure that stopped a named producer in the topic's previous incarnation, and still blocks it; null
+     * if there is none.
+     */
+    public Failure stoppedBy() {
+        return stoppedBy;
+    }
+
+    public int partitionCount() {
+        return writers.size();
+    }
+
+    public ProducerPartitionWriter writer(int partition) {
+        return writers.get(partition);
+    }
+
+    public ProducerPartitionWriter writer(byte[] key) {
+        return writers.get(Murmur2.partition(key, writers.size()));
+    }
+
+    /**
+     * Chooses the partition of a named producer's keyless record by its sequence, so that a resend goes to the same
+     * one. Neighbouring sequences share a partition.
+     */
+    public ProducerPartitionWriter writerOfSequence(long namedId, long sequence) {
+        return writers.get(Math.floorMod(namedId + sequence / SEQUENCES_TOGETHER, writers.size()));
+    }
+
+    /** Returns the current partition for keyless records. */
+    public ProducerPartitionWriter sticky() {
+        return writers.get(sticky);
+    }
+
+    /** Moves keyless records on to another partition, one with a leader if there is any. */
+    public ProducerPartitionWriter nextSticky(ClusterView view, String topic) {
+        int count = writers.size();
+        int next = (sticky + 1) % count;
+        ClusterView.Topic known = view.topics().get(topic);
+        for (int i = 0;
+                i < count && known != null && known.partitions().get(next).leader() < 0;
+                i++) {
+            next = (next + 1) % count;
+        }
+        sticky = next;
+        return writers.get(next);
+    }
+}

@@ -1,0 +1,119 @@
+package io.lograft.client.transport.queue;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Tracks the records that a queue handler produces, so that the worker can wait for them before it acknowledges the
+ * delivery. Java silently discards the future in {@code delivery -> producer.send(...)}, so the worker finds it here.
+ * Owned by: the handler's thread.
+ */
+public final class QueueHandlerSendTracker implements AutoCloseable {
+    private static final ThreadLocal<QueueHandlerSendTracker> CURRENT = new ThreadLocal<>();
+
+    private final Deque<TrackedFuture<?>> sends = new ArrayDeque<>();
+
+    /** A future that records whether the handler has waited for it, and which stages depend on it. */
+    private static final class TrackedFuture<T> extends CompletableFuture<T> {
+        private final Queue<TrackedFuture<?>> dependents = new ConcurrentLinkedQueue<>();
+        private volatile boolean isObserved;
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            TrackedFuture<U> dependent = new TrackedFuture<>();
+            dependents.add(dependent);
+            return dependent;
+        }
+
+        @Override
+        public T join() {
+            isObserved = true;
+            return super.join();
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            isObserved = true;
+            return super.get();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            isObserved = true;
+            return super.get(timeout, unit);
+        }
+
+        /**
+         * Waits for completion. Returns false for a failure that the handler has neither observed nor recovered from.
+         */
+        boolean succeedsOrIsHandled() throws InterruptedException {
+            Deque<TrackedFuture<?>> stages = new ArrayDeque<>();
+            for (TrackedFuture<?> stage = this; stage != null; stage = stages.poll()) {
+                if (stage.isObserved || stage.succeeds()) {
+                    return true;
+                }
+                stages.addAll(stage.dependents);
+            }
+            return false;
+        }
+
+        private boolean succeeds() throws InterruptedException {
+            try {
+                super.get();
+                return true;
+            } catch (ExecutionException | CancellationException failed) {
+                return false;
+            }
+        }
+
+        boolean isSettled() {
+            return isObserved || (isDone() && !isCompletedExceptionally());
+        }
+    }
+
+    private QueueHandlerSendTracker() {}
+
+    /** Collects the sends of this thread until it is closed. */
+    public static QueueHandlerSendTracker begin() {
+        QueueHandlerSendTracker begun = new QueueHandlerSendTracker();
+        CURRENT.set(begun);
+        return begun;
+    }
+
+    /** Tracks a send, and returns the future for the application. Outside a handler, returns the given one. */
+    public static <T> CompletableFuture<T> track(CompletableFuture<T> sent) {
+        QueueHandlerSendTracker current = CURRENT.get();
+        if (current == null) {
+            return sent;
+        }
+        while (!current.sends.isEmpty() && current.sends.getFirst().isSettled()) {
+            current.sends.removeFirst();
+        }
+        TrackedFuture<T> tracked = new TrackedFuture<>();
+        var unused = sent.handle(
+                (value, failure) -> failure == null ? tracked.complete(value) : tracked.completeExceptionally(failure));
+        current.sends.addLast(tracked);
+        return tracked;
+    }
+
+    /** Waits for the sends that the handler has not waited for itself, and throws the first unhandled failure. */
+    public void await() throws InterruptedException, ExecutionException {
+        for (TrackedFuture<?> send : sends) {
+            if (!send.succeedsOrIsHandled()) {
+                send.get();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        CURRENT.remove();
+    }
+}

@@ -1,0 +1,63 @@
+package io.lograft.metadata.control;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Resource;
+import io.lograft.access.StoredPassword;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Handles the metadata command that changes ACLs, users and quotas. A change without effect produces no record, so the
+ * command is idempotent.
+ */
+final class AlterAccessHandler {
+    /** Every broker keeps all entries in memory, and sorts them again after each change. */
+    static final int ENTRIES_MAX = 50_000;
+
+    private AlterAccessHandler() {}
+
+    static MetadataCommandResult decide(ClusterImage image, MetadataCommand.AlterAccess command) {
+        Map<String, AccessEntry> present = image.access();
+        Map<String, MetadataRecord> records = new TreeMap<>();
+        for (AccessEntry entry : command.remove()) {
+            if (present.containsKey(entry.key())) {
+                records.put(entry.key(), new MetadataRecord.RemoveAccessRecord(present.get(entry.key())));
+            }
+        }
+        for (AccessEntry entry : command.put()) {
+            if (entry instanceof StoredPassword password && !password.isComplete()) {
+                return MetadataCommandResult.refused(
+                        ErrorCode.INVALID_REQUEST, "the " + password + " lacks a valid salt or key");
+            }
+            if (entry instanceof AccessRule rule
+                    && rule.resource().type() == Resource.Type.SUBJECT
+                    && !InternalTopic.SCHEMAS.isReservedIn(image.metadataVersion())) {
+                return MetadataCommandResult.refused(
+                        ErrorCode.UNSUPPORTED_VERSION, "ACLs on " + InternalTopic.SCHEMAS.refusalBeforeUpgrade());
+            }
+            if (entry.equals(present.get(entry.key()))) {
+                records.remove(entry.key());
+            } else {
+                records.put(entry.key(), new MetadataRecord.AccessRecord(entry));
+            }
+        }
+        long added = records.keySet().stream()
+                .filter(key -> !present.containsKey(key))
+                .count();
+        if (present.size() + added > ENTRIES_MAX) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.POLICY_VIOLATION,
+                    "a cluster has at most " + ENTRIES_MAX
+                            + " ACLs, passwords, role members, blocked users and quotas; use prefixes and roles to need fewer");
+        }
+        return new MetadataCommandResult(List.copyOf(records.values()), MetadataCommandReply.OK);
+    }
+}

@@ -1,0 +1,136 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataCommand.AlterTopic;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Handles the metadata command that changes the settings of an existing topic. */
+final class AlterTopicSettingsHandler {
+    private static final String CLEANUP_POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();
+
+    private AlterTopicSettingsHandler() {}
+
+    static MetadataCommandResult alter(ClusterImage image, AlterTopic command) {
+        Optional<TopicImage> found = image.topic(command.name());
+        if (found.isEmpty()) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.UNKNOWN_TOPIC,
+                    "no topic has the name '" + TopicNameAndConfigValidator.abbreviate(command.name()) + "'");
+        }
+        TopicImage topic = found.get();
+        Optional<MetadataCommandReply> refusal = check(topic, command, image.metadataVersion());
+        if (refusal.isPresent()) {
+            return new MetadataCommandResult(List.of(), refusal.get());
+        }
+        TopicImage altered = altered(topic, command, image.metadataVersion());
+        Optional<MetadataCommandReply> conflict = RemoteLogCommandHandler.checkCompaction(image, topic, altered);
+        if (conflict.isPresent()) {
+            return new MetadataCommandResult(List.of(), conflict.get());
+        }
+        MetadataCommandReply reply = MetadataCommandReply.ok(new MetadataCommandReply.TopicOutcome(
+                topic.id(), topic.partitions().size(), topic.replicationFactor()));
+        if (command.validateOnly() || altered.equals(topic)) {
+            return new MetadataCommandResult(List.of(), reply);
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(altered.toRecord());
+        records.addAll(RemoteLogCommandHandler.fencingRecords(image, topic, altered));
+        for (PartitionImage partition : topic.partitions()) {
+            if (altered.effectiveMinIsr(partition) != topic.effectiveMinIsr(partition)) {
+                records.add(underNewMinimum(altered, partition).toRecord(topic.id()));
+            }
+        }
+        return new MetadataCommandResult(records, reply);
+    }
+
+    private static TopicImage altered(TopicImage topic, AlterTopic command, int metadataVersion) {
+        NavigableMap<String, String> configs = new TreeMap<>(topic.configs());
+        configs.putAll(command.set());
+        command.remove().forEach(configs::remove);
+        int minimum = TopicNameAndConfigValidator.minimum(command.set(), topic.minInsyncReplicas());
+        TopicNameAndConfigValidator.dropMinimumBeforeKafkaParity(configs, metadataVersion);
+        FlushMode flushMode = TopicNameAndConfigValidator.takeFlushMode(configs, topic.flushMode());
+        return new TopicImage(
+                topic.id(),
+                topic.name(),
+                minimum,
+                flushMode,
+                configs,
+                topic.internal(),
+                topic.growth(),
+                topic.restoredEpoch(),
+                topic.restoredMs(),
+                topic.partitions());
+    }
+
+    /**
+     * Recomputes the eligible replicas for a new minimum ISR. An ISR that is now large enough may commit without them.
+     * If it is now too small, replicas that leave from now on are eligible. The new partition epoch invalidates
+     * proposals made under the old minimum.
+     */
+    private static PartitionImage underNewMinimum(TopicImage topic, PartitionImage partition) {
+        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+        draft.changeIsr(partition.isr());
+        return draft.buildWithNewEpoch();
+    }
+
+    private static Optional<MetadataCommandReply> check(TopicImage topic, AlterTopic command, int metadataVersion) {
+        Optional<MetadataCommandReply> refusal = TopicNameAndConfigValidator.checkConfigs(
+                        command.set(), metadataVersion)
+                .or(() -> TopicNameAndConfigValidator.checkKeys(command.remove(), metadataVersion));
+        if (refusal.isPresent()) {
+            return refusal;
+        }
+        Set<String> removed = new TreeSet<>(command.remove());
+        // A minimum that is set and removed at once goes back to the broker's value, which only the sender knows.
+        String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
+        if (Feature.EXTENDED_SETTINGS.isSupportedAt(metadataVersion)
+                && command.set().containsKey(minimum)) {
+            removed.remove(minimum);
+        }
+        for (String own : List.of(minimum, TopicSettingTable.FLUSH_MODE.topicKey())) {
+            if (removed.contains(own)) {
+                return invalid("topic setting " + own
+                        + " cannot be removed, because every topic has its own value; set it instead");
+            }
+        }
+        for (String key : removed) {
+            if (command.set().containsKey(key)) {
+                return invalid("topic setting " + key + " cannot be both set and removed");
+            }
+        }
+        String remote = RemoteSettingTable.REMOTE_STORAGE.topicKey();
+        if (topic.internal()
+                && RemoteSettingTable.REMOTE_STORAGE.ofTopic(command.set()).orElse(false)) {
+            return invalid("topic setting " + remote + " does not apply to the internal topic '" + topic.name() + "'");
+        }
+        // Without its compaction the topic of consumer groups would forget committed offsets by their age.
+        return topic.internal() && isTouched(command, CLEANUP_POLICY)
+                ? invalid("topic setting " + CLEANUP_POLICY + " of '" + topic.name() + "' is managed by the brokers")
+                : Optional.empty();
+    }
+
+    private static boolean isTouched(AlterTopic command, String key) {
+        return command.set().containsKey(key) || command.remove().contains(key);
+    }
+
+    private static Optional<MetadataCommandReply> invalid(String message) {
+        return Optional.of(MetadataCommandReply.refused(ErrorCode.INVALID_CONFIG, message));
+    }
+}

@@ -1,0 +1,220 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataCommand.AnnounceKafkaAddresses;
+import io.lograft.metadata.command.MetadataCommand.DrainBroker;
+import io.lograft.metadata.command.MetadataCommand.FenceBrokers;
+import io.lograft.metadata.command.MetadataCommand.UnfenceBroker;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Handles the metadata commands that fence, unfence and drain brokers, and updates the leaders and ISRs of their
+ * partitions. It also stores a broker's Kafka addresses.
+ */
+final class BrokerFencingHandler {
+    private BrokerFencingHandler() {}
+
+    /** Fences all brokers named that still have that registration, in one step. */
+    static MetadataCommandResult fence(ClusterImage image, long index, FenceBrokers command) {
+        List<BrokerImage> changed = new ArrayList<>();
+        for (BrokerRef ref : new TreeSet<>(command.brokers())) {
+            image.broker(ref.id())
+                    .filter(broker -> broker.epoch() == ref.epoch() && broker.isLive())
+                    .ifPresent(broker -> changed.add(broker.withFenced()));
+        }
+        return reconcilePartitions(image, index, changed, Map.of());
+    }
+
+    /** Marks the broker as draining, and takes it out of the partitions that can do without it. */
+    static MetadataCommandResult drain(ClusterImage image, long index, DrainBroker command) {
+        Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        BrokerImage broker = image.brokers().get(command.broker().id());
+        if (command.onlyIfSafe()) {
+            Optional<MetadataCommandResult> harm = DrainSafetyChecker.check(image, broker);
+            if (harm.isPresent()) {
+                return harm.get();
+            }
+        }
+        return reconcilePartitions(image, index, List.of(broker.withDraining()), Map.of());
+    }
+
+    /** Ends a broker's drain. Its replicas then rejoin the ISRs when their leaders propose it. */
+    static MetadataCommandResult undrain(ClusterImage image, long index, BrokerRef ref) {
+        return checkRegistration(image, ref).orElseGet(() -> {
+            BrokerImage broker = image.brokers().get(ref.id());
+            if (broker.fenced()) {
+                return MetadataCommandResult.refused(
+                        ErrorCode.BROKER_FENCED, "broker " + ref.id() + " is not live; its next start ends a drain");
+            }
+            return broker.isRetiring()
+                    ? MetadataCommandResult.refused(
+                            ErrorCode.UNSAFE_CHANGE,
+                            "broker " + ref.id() + " is being decommissioned: cancel that first")
+                    : reconcilePartitions(image, index, List.of(broker.withoutDraining()), Map.of());
+        });
+    }
+
+    /** Unfences the broker, and removes the replicas that it reports as lost from the ISRs and eligible sets. */
+    static MetadataCommandResult unfence(ClusterImage image, long index, UnfenceBroker command) {
+        Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        BrokerImage broker = image.brokers().get(command.broker().id());
+        if (broker.isLive()) {
+            // This is a retry. The replicas that it reports as lost may be in sync again by now.
+            return new MetadataCommandResult(
+                    List.of(), MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(0)));
+        }
+        Map<PartitionId, LostReplica> lost = new TreeMap<>();
+        for (LostReplica replica : command.lost()) {
+            lost.put(replica.partition(), replica);
+        }
+        return reconcilePartitions(image, index, List.of(broker.withUnfenced()), lost);
+    }
+
+    /** Records where Kafka clients reach the broker. */
+    static MetadataCommandResult announce(ClusterImage image, AnnounceKafkaAddresses command) {
+        if (!image.supports(Feature.KAFKA_ADDRESSES)) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the cluster's metadata version is " + image.metadataVersion()
+                            + ", but addresses for Kafka clients need version " + Feature.KAFKA_ADDRESSES.version()
+                            + " or later");
+        }
+        Optional<MetadataCommandResult> refusal = checkRegistration(image, command.broker());
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        BrokerImage broker = image.brokers().get(command.broker().id());
+        BrokerImage changed = broker.withKafkaAddresses(command.addresses());
+        return new MetadataCommandResult(
+                changed.equals(broker) ? List.of() : List.of(changed.toRecord()), MetadataCommandReply.OK);
+    }
+
+    /** Returns a refusal unless the broker is registered with this broker epoch. */
+    static Optional<MetadataCommandResult> checkRegistration(ClusterImage image, BrokerRef ref) {
+        Optional<BrokerImage> broker = image.broker(ref.id());
+        if (broker.isEmpty()) {
+            return Optional.of(
+                    MetadataCommandResult.refused(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + ref.id()));
+        }
+        long epoch = broker.get().epoch();
+        if (epoch != ref.epoch()) {
+            return Optional.of(MetadataCommandResult.refused(
+                    ErrorCode.STALE_BROKER_EPOCH,
+                    "broker " + ref.id() + " has broker epoch " + epoch + ", not " + ref.epoch()));
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the records for the brokers' new states, and for the resulting changes to their partitions. If
+     * {@code lost} is not empty, there is only one broker, and these are its replicas.
+     */
+    static MetadataCommandResult reconcilePartitions(
+            ClusterImage image, long index, List<BrokerImage> brokers, Map<PartitionId, LostReplica> lost) {
+        List<MetadataRecord> records = new ArrayList<>();
+        Set<BrokerId> ids = new TreeSet<>();
+        for (BrokerImage broker : brokers) {
+            ids.add(broker.id());
+            if (!broker.equals(image.brokers().get(broker.id()))) {
+                records.add(broker.toRecord());
+            }
+        }
+        ClusterImage changed = image.apply(index, records);
+        LeaderAndIsrSelector choice = new LeaderAndIsrSelector(changed);
+        int partitionsChanged = 0;
+        for (TopicImage topic : changed.hostedTopics()) {
+            for (PartitionImage partition : topic.partitions()) {
+                if (!hasReplicaAt(partition, ids)) {
+                    continue;
+                }
+                PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+                LostReplica lostHere = lost.get(new PartitionId(topic.id(), partition.partition()));
+                if (lostHere != null) {
+                    markLost(topic, draft, brokers.get(0), lostHere);
+                }
+                brokers.forEach(broker -> leaveGoneDirectory(draft, broker));
+                choice.reconcile(topic, draft);
+                PartitionImage after = draft.build();
+                if (!after.equals(partition)) {
+                    records.add(after.toRecord(topic.id()));
+                    partitionsChanged++;
+                }
+            }
+        }
+        return new MetadataCommandResult(
+                records, MetadataCommandReply.ok(new MetadataCommandReply.PartitionsChanged(partitionsChanged)));
+    }
+
+    private static void markLost(TopicImage topic, PartitionChangeBuilder draft, BrokerImage broker, LostReplica lost) {
+        // A topic that flushes before it acknowledges has no tails to lose: whatever is missing is a disk's fault.
+        LostReplica.Cause cause = topic.flushMode() == FlushMode.OS ? lost.cause() : LostReplica.Cause.DISK;
+        draft.markLost(broker.id(), lost, cause);
+        moveIfGone(draft, broker);
+    }
+
+    /**
+     * Gives a replica another directory if its own was permanently removed. Otherwise it could refill but never rejoin
+     * the ISR. An in-sync or eligible replica is skipped, because its broker must first report it as lost.
+     */
+    private static void leaveGoneDirectory(PartitionChangeBuilder draft, BrokerImage broker) {
+        if (!broker.isLive()
+                || draft.isr().contains(broker.id())
+                || draft.eligible().contains(broker.id())) {
+            return;
+        }
+        moveIfGone(draft, broker);
+    }
+
+    private static void moveIfGone(PartitionChangeBuilder draft, BrokerImage broker) {
+        draft.replica(broker.id())
+                .filter(replica -> isGone(broker, replica.directory()))
+                .ifPresent(replica -> draft.moveTo(broker.id(), directoryFor(broker)));
+    }
+
+    private static boolean isGone(BrokerImage broker, DirectoryId directory) {
+        return !broker.hasDirectory(directory) && !broker.directories().isOffline(directory);
+    }
+
+    /**
+     * Returns the directory for a new replica. If the broker has several, it stays unassigned, because only the broker
+     * knows which is emptiest.
+     */
+    static DirectoryId directoryFor(BrokerImage broker) {
+        List<DirectoryId> directories = broker.directories().usable();
+        return directories.size() == 1 ? directories.get(0) : DirectoryId.UNASSIGNED;
+    }
+
+    private static boolean hasReplicaAt(PartitionImage partition, Set<BrokerId> brokers) {
+        for (BrokerId broker : brokers) {
+            if (partition.isReplica(broker)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,86 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.HandOverRequest;
+import io.lograft.metadata.command.MetadataCommand.HandOverLeadership;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Handles a partition leader's request to the controller to be replaced, because its disk has stalled or its ISR stays
+ * too small.
+ *
+ * <pre>
+ * another ISR member is live         the first in assignment order leads; the old leader leaves the ISR if that stays
+ *                                    large enough, so that it neither delays commits nor leads again before it has
+ *                                    caught up and flushed
+ * else an eligible replica is live   the first in assignment order leads, alone in the ISR; the others,
+ *                                    including the old leader, stay or become eligible
+ * else                               refused
+ * </pre>
+ *
+ * <p>Draining brokers, and replicas that are sicker than the leader, are never chosen.
+ */
+final class LeadershipTransferHandler {
+    private final ClusterImage image;
+    private final LeaderAndIsrSelector choice;
+    private final PartitionChangeBatch changes;
+
+    private LeadershipTransferHandler(ClusterImage image) {
+        this.image = image;
+        this.choice = new LeaderAndIsrSelector(image);
+        this.changes = new PartitionChangeBatch(image);
+    }
+
+    static MetadataCommandResult decide(ClusterImage image, HandOverLeadership command) {
+        LeadershipTransferHandler handOver = new LeadershipTransferHandler(image);
+        return handOver.changes.decideAll(
+                command.requests(),
+                request -> handOver.changes.decide(
+                        request.partition(),
+                        (code, why) -> handOver.refused(code, request, why),
+                        (topic, partition) -> handOver.decide(request, topic, partition)));
+    }
+
+    private MetadataCommandReply decide(HandOverRequest request, TopicImage topic, PartitionImage partition) {
+        Optional<MetadataCommandReply> refusal = CurrentLeaderValidator.check(
+                image, partition, request.leader(), request.leaderEpoch(), (code, why) -> refused(code, request, why));
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        BrokerId leader = request.leader().id();
+        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+        SickReplicaPolicy sick = new SickReplicaPolicy(image, partition);
+        List<BrokerId> inSync = sick.fitToSucceed(choice.successors(draft, partition.isr(), leader));
+        List<BrokerId> eligible = sick.fitToSucceed(choice.successors(draft, partition.eligible(), leader));
+        if (!inSync.isEmpty()) {
+            List<BrokerId> others = partition.isr().stream()
+                    .filter(member -> !member.equals(leader))
+                    .toList();
+            draft.changeIsr(others.size() >= topic.effectiveMinIsr(partition) ? others : partition.isr());
+            draft.electLeader(inSync.get(0));
+        } else if (!eligible.isEmpty()) {
+            draft.changeIsr(List.of(eligible.get(0)));
+            draft.electLeader(eligible.get(0));
+        } else {
+            return refused(
+                    ErrorCode.NO_ELIGIBLE_LEADER,
+                    request,
+                    "no other live replica is in sync " + partition.isr() + " or eligible " + partition.eligible());
+        }
+        choice.finishReassignment(draft);
+        return changes.put(request.partition(), draft.build());
+    }
+
+    private MetadataCommandReply refused(ErrorCode code, HandOverRequest request, String why) {
+        return MetadataCommandReply.refused(
+                code,
+                "hand-over of " + image.nameOf(request.partition()) + " by " + request.leader() + " in leader epoch "
+                        + request.leaderEpoch() + ": " + why);
+    }
+}

@@ -1,0 +1,166 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
+import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The entry point of the controller's decision logic. It passes each metadata command to its handler, and returns the
+ * resulting records and reply. Pure.
+ */
+public final class MetadataCommandDispatcher {
+    /** More producer ids in one block are refused. */
+    public static final int PRODUCER_IDS_MAX = 100_000;
+
+    private MetadataCommandDispatcher() {}
+
+    /**
+     * Decides how the command, at that index of the log, changes the image. Does not change anything itself; the caller
+     * applies the records with the same index, which must be above the image's. Never throws for a bad command.
+     */
+    public static MetadataCommandResult decide(ClusterImage image, long index, MetadataCommand command) {
+        boolean isFormed = !image.clusterId().isEmpty();
+        if (command instanceof MetadataCommand.NoOp) {
+            return new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
+        }
+        if (!isFormed && !(command instanceof MetadataCommand.FormCluster)) {
+            return MetadataCommandResult.refused(ErrorCode.UNAVAILABLE, "the cluster is not formed yet");
+        }
+        return HealthVerdictEnforcer.enforce(image, index, dispatch(image, index, command));
+    }
+
+    private static MetadataCommandResult dispatch(ClusterImage image, long index, MetadataCommand command) {
+        return switch (command) {
+            case MetadataCommand.NoOp noOp -> new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
+            case MetadataCommand.FormCluster form -> form(image, form);
+            case MetadataCommand.RaiseMetadataVersion raise -> raise(image, raise);
+            case MetadataCommand.ForgetBroker forget -> BrokerRemovalHandler.decide(image, forget);
+            case MetadataCommand.AnnounceKafkaAddresses announce -> BrokerFencingHandler.announce(image, announce);
+            case MetadataCommand.RegisterBroker register -> BrokerRegistrationHandler.decide(image, index, register);
+            case MetadataCommand.UnfenceBroker unfence -> BrokerFencingHandler.unfence(image, index, unfence);
+            case MetadataCommand.FenceBrokers fence -> BrokerFencingHandler.fence(image, index, fence);
+            case MetadataCommand.UndrainBroker undrain -> BrokerFencingHandler.undrain(image, index, undrain.broker());
+            case MetadataCommand.DrainBroker drain -> BrokerFencingHandler.drain(image, index, drain);
+            case MetadataCommand.ReportDirectories report -> LogDirectoryCommandHandler.report(image, index, report);
+            case MetadataCommand.AssignDirectories assign -> LogDirectoryCommandHandler.assign(image, assign);
+            case MetadataCommand.CreateTopic create -> TopicCommandHandler.create(image, create);
+            case MetadataCommand.PlaceTopic place -> pinned(image, TopicCommandHandler.create(image, place));
+            case MetadataCommand.PlacePartitions place ->
+                MirrorCommandHandler.checkNotMirrored(image, place.partitions().name())
+                        .orElseGet(() -> pinned(image, TopicCommandHandler.addPartitions(image, place)));
+            case MetadataCommand.DeleteTopic delete -> TopicCommandHandler.delete(image, delete);
+            case MetadataCommand.AddPartitions add ->
+                MirrorCommandHandler.checkNotMirrored(image, add.name())
+                        .orElseGet(() -> TopicCommandHandler.addPartitions(image, add));
+            case MetadataCommand.ChangeTopics several -> TopicCommandBatchHandler.decide(image, index, several);
+            case MetadataCommand.AddMissingReplicas add -> MissingReplicaPlanner.decide(image);
+            case MetadataCommand.AlterTopic alter -> AlterTopicSettingsHandler.alter(image, alter);
+            case MetadataCommand.AlterAccess alter -> AlterAccessHandler.decide(image, alter);
+            case MetadataCommand.AlterMirror alter -> MirrorCommandHandler.decide(image, alter.change());
+            case MetadataCommand.AlterSettings alter -> DynamicSettings.alter(image, alter);
+            case MetadataCommand.CommitRemoteLog commit -> RemoteLogCommandHandler.commit(image, commit);
+            case MetadataCommand.ConfirmTail confirm -> DeletedTopicSealer.confirmTail(image, confirm);
+            case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogCommandHandler.advance(image, advance);
+            case MetadataCommand.RestoreFromStorage restore -> RestoreCommandHandler.decide(image, restore.step());
+            case MetadataCommand.AlterIsr alter -> AlterIsrHandler.decide(image, alter);
+            case MetadataCommand.AllocateProducerIds allocate -> allocate(image, allocate);
+            case MetadataCommand.ElectPreferredLeaders elect -> PreferredLeaderElector.decide(image, elect);
+            case MetadataCommand.HandOverLeadership handOver -> LeadershipTransferHandler.decide(image, handOver);
+            case MetadataCommand.ReassignPartitions reassign ->
+                MissingReplicaPlanner.cancelIfReplicasReduced(
+                        image, ReassignmentCommandHandler.decide(image, reassign));
+            case MetadataCommand.ElectLeaders elect -> LeaderElectionHandler.decide(image, elect);
+            case MetadataCommand.JudgeBroker judge -> HealthVerdictEnforcer.storeVerdicts(image, judge);
+            case MetadataCommand.HealingCommand healing -> HealingCommandHandler.decide(image, healing);
+        };
+    }
+
+    /** Pins new partitions whose replicas a client has chosen. */
+    private static MetadataCommandResult pinned(ClusterImage image, MetadataCommandResult placed) {
+        if (!image.supports(Feature.HEALING)) {
+            return placed;
+        }
+        return new MetadataCommandResult(
+                placed.records().stream()
+                        .map(record -> record instanceof MetadataRecord.PartitionRecord partition
+                                ? partition.pinned()
+                                : record)
+                        .toList(),
+                placed.reply());
+    }
+
+    /** The reply that a command which adds partitions would get. Cheap, as it places no replicas. */
+    public static MetadataCommandReply validateAddition(ClusterImage image, MetadataCommand command) {
+        Optional<MetadataCommandResult> refusal = switch (command) {
+            case MetadataCommand.AddPartitions add ->
+                MirrorCommandHandler.checkNotMirrored(image, add.name())
+                        .or(() -> TopicCommandHandler.checkAddition(image, add, Optional.empty()));
+            case MetadataCommand.PlacePartitions place ->
+                MirrorCommandHandler.checkNotMirrored(image, place.partitions().name())
+                        .or(() -> ManualAssignmentValidator.check(image, place.replicas()))
+                        .or(() -> TopicCommandHandler.checkAddition(
+                                image, place.partitions(), Optional.of(place.replicas())));
+            default -> throw new IllegalArgumentException(command + " adds no partitions");
+        };
+        return refusal.map(MetadataCommandResult::reply).orElse(MetadataCommandReply.OK);
+    }
+
+    private static MetadataCommandResult form(ClusterImage image, MetadataCommand.FormCluster command) {
+        if (command.clusterId().isEmpty() || command.metadataVersion() < 1) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "a cluster needs an id and a metadata version, not '" + command.clusterId() + "' and "
+                            + command.metadataVersion());
+        }
+        if (image.clusterId().isEmpty()) {
+            return new MetadataCommandResult(
+                    List.of(new ClusterRecord(command.clusterId(), command.metadataVersion())),
+                    MetadataCommandReply.OK);
+        }
+        return image.clusterId().equals(command.clusterId())
+                ? new MetadataCommandResult(List.of(), MetadataCommandReply.OK)
+                : MetadataCommandResult.refused(
+                        ErrorCode.CLUSTER_ID_MISMATCH,
+                        "the cluster has the id '" + image.clusterId() + "', it cannot become '" + command.clusterId()
+                                + "'");
+    }
+
+    /**
+     * Raises the metadata version. It ignores whether this build supports that version, because every voter must reach
+     * the same result.
+     */
+    private static MetadataCommandResult raise(ClusterImage image, MetadataCommand.RaiseMetadataVersion command) {
+        return command.version() > image.metadataVersion()
+                ? new MetadataCommandResult(
+                        List.of(new ClusterRecord(
+                                image.clusterId(),
+                                command.version(),
+                                image.healsByDefault() || command.isNewCluster())),
+                        MetadataCommandReply.OK)
+                : new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
+    }
+
+    private static MetadataCommandResult allocate(ClusterImage image, MetadataCommand.AllocateProducerIds command) {
+        Optional<MetadataCommandResult> refusal = BrokerFencingHandler.checkRegistration(image, command.broker());
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        long first = image.nextProducerId();
+        if (command.count() < 1 || command.count() > PRODUCER_IDS_MAX || first > Long.MAX_VALUE - command.count()) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "a block of " + command.count() + " producer ids after " + first + ", allowed are 1 to "
+                            + PRODUCER_IDS_MAX);
+        }
+        return new MetadataCommandResult(
+                List.of(new ProducerIdsRecord(first + command.count())),
+                MetadataCommandReply.ok(new MetadataCommandReply.ProducerIdBlock(first, command.count())));
+    }
+}

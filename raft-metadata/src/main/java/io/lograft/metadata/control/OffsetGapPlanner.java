@@ -1,0 +1,66 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.TopicGrowth;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * Computes the {@link OffsetGaps} that a topic skips after a restore or failover has lost its newest records, so that
+ * their offsets are not reused. There are no gaps before metadata version 7. Pure.
+ */
+public final class OffsetGapPlanner {
+    private OffsetGapPlanner() {}
+
+    /** Adds gaps after the uploaded records of a topic that is being restored. See {@link OffsetGaps#after}. */
+    public static MetadataRecord.DeletedTopicRecord afterUploads(
+            ClusterImage image,
+            MetadataRecord.DeletedTopicRecord shape,
+            ToLongFunction<PartitionId> reachedOffsets,
+            int jumpCount) {
+        if (!image.supports(Feature.OFFSET_JUMPS)) {
+            return shape;
+        }
+        MetadataRecord.TopicRecord topic = shape.topic();
+        TopicGrowth growth = topic.growth().withGaps(shape.partitionCount(), partition -> {
+            PartitionId id = new PartitionId(topic.id(), partition);
+            long end = image.remote().log(id).extent().endOffset();
+            return topic.growth().gapsOf(partition).after(end, reachedOffsets.applyAsLong(id), jumpCount);
+        });
+        return shape.with(topic.with(topic.configs(), growth));
+    }
+
+    /**
+     * The records that let a running topic jump from the ends of its partitions. Each leader begins a new epoch, and skips
+     * its gap before that. So they must come before the record that makes the topic writable.
+     */
+    static List<MetadataRecord> afterEnds(
+            ClusterImage image, TopicImage topic, List<Long> endOffsets, List<Long> reachedOffsets) {
+        if (!image.supports(Feature.OFFSET_JUMPS)) {
+            return List.of();
+        }
+        TopicGrowth growth = topic.growth()
+                .withGaps(
+                        endOffsets.size(),
+                        partition -> topic.growth()
+                                .gapsOf(partition)
+                                .after(endOffsets.get(partition), reachedOffsets.get(partition), 1));
+        List<MetadataRecord> records =
+                new ArrayList<>(List.of(topic.withGrowth(growth).toRecord()));
+        for (PartitionImage partition : topic.partitions()) {
+            if (partition.hasLeader()) {
+                PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+                draft.electLeader(new BrokerId(partition.leader()));
+                records.add(draft.buildWithNewEpoch().toRecord(topic.id()));
+            }
+        }
+        return records;
+    }
+}

@@ -1,0 +1,99 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.LostMember;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.Reassignment;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * After metadata are restored from a backup ({@link MetadataImageRestorer}), adds the replicas that have moved to
+ * another broker or disk since that backup. They are listed next to the old replicas until the partition's election,
+ * which keeps the best ones, up to the original replication factor. Pure.
+ */
+public final class RestoredReplicaAdopter {
+    private RestoredReplicaAdopter() {}
+
+    /**
+     * Returns true if the partition has had no leader since the restore. After that, a log from before the restore may
+     * have diverged.
+     */
+    public static boolean acceptsAdoption(ClusterImage image, PartitionImage partition) {
+        return image.supports(Feature.REPLICA_ADOPTION) && MetadataImageRestorer.awaitsResume(image, partition);
+    }
+
+    static MetadataCommandResult adopt(ClusterImage image, RestoreStep.AdoptReplicas step) {
+        if (image.broker(step.broker())
+                .filter(broker -> !broker.isLive() && broker.hasDirectory(step.directory()))
+                .isEmpty()) {
+            // An unfenced broker has already deleted the logs that are not assigned to it.
+            return new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
+        }
+        ReplicaAssignment location = new ReplicaAssignment(step.broker(), step.directory());
+        List<MetadataRecord> records = new ArrayList<>();
+        for (LostReplica log : step.logs()) {
+            image.hostedTopic(log.partition().topic())
+                    .ifPresent(topic -> topic.partition(log.partition().partition())
+                            .filter(partition -> acceptsAdoption(image, partition))
+                            .ifPresent(partition -> records.add(
+                                    with(topic, partition, location, log).toRecord(topic.id()))));
+        }
+        return new MetadataCommandResult(records, MetadataCommandReply.OK);
+    }
+
+    private static PartitionImage with(
+            TopicImage topic, PartitionImage partition, ReplicaAssignment location, LostReplica log) {
+        PartitionChangeBuilder draft = new PartitionChangeBuilder(topic, partition);
+        if (partition.isReplica(location.broker())) {
+            draft.moveTo(location.broker(), location.directory());
+        } else {
+            List<BrokerId> former =
+                    partition.reassignment().map(Reassignment::target).orElse(partition.replicaIds());
+            draft.assign(
+                    Stream.concat(partition.replicas().stream(), Stream.of(location))
+                            .toList(),
+                    reassignmentTo(former),
+                    Optional.empty());
+        }
+        // Only the report of a member counts in the election.
+        draft.changeIsr(Stream.concat(draft.isr().stream(), Stream.of(location.broker()))
+                .toList());
+        draft.markLost(location.broker(), log, LostReplica.Cause.DISK);
+        return draft.build();
+    }
+
+    /**
+     * Makes the best replicas the reassignment's target, before the election. The others are dropped only when these
+     * are in sync.
+     */
+    static void keepBest(LeaderAndIsrSelector choice, PartitionChangeBuilder draft) {
+        draft.reassignment().filter(move -> move.added().isEmpty()).ifPresent(move -> {
+            Stream<BrokerId> reported = draft.lostMembers().stream()
+                    .sorted(LeaderAndIsrSelector.MOST_RECORDS.reversed())
+                    .map(LostMember::broker);
+            List<BrokerId> best = Stream.concat(reported, move.target().stream())
+                    .distinct()
+                    .sorted(Comparator.comparing(broker ->
+                            draft.replica(broker).filter(choice::isLive).isEmpty()))
+                    .limit(move.target().size())
+                    .toList();
+            draft.assign(draft.replicas(), reassignmentTo(best), Optional.empty());
+        });
+    }
+
+    private static Optional<Reassignment> reassignmentTo(List<BrokerId> target) {
+        return Optional.of(new Reassignment(target, List.of(), 0));
+    }
+}

@@ -1,0 +1,129 @@
+package io.lograft.metadata.image;
+
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoveDeletedTopicRecord;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+
+/**
+ * The part of the cluster metadata about remote storage: each partition's manifest pointer, deleted topics that still
+ * have objects, and the origin of a restored cluster. Immutable; any thread may read it.
+ */
+public final class RemoteStorageImage {
+    static final RemoteStorageImage EMPTY =
+            new RemoteStorageImage(TreePMap.empty(), TreePMap.empty(), Optional.empty());
+
+    private final TreePMap<PartitionId, RemoteLogRecord> logs;
+    private final TreePMap<TopicId, DeletedTopicRecord> deletedTopics;
+    private final Optional<OriginRecord> origin;
+
+    private RemoteStorageImage(
+            TreePMap<PartitionId, RemoteLogRecord> logs,
+            TreePMap<TopicId, DeletedTopicRecord> deletedTopics,
+            Optional<OriginRecord> origin) {
+        this.logs = logs;
+        this.deletedTopics = deletedTopics;
+        this.origin = origin;
+    }
+
+    /** The partition's pointer; of generation 0 if it has never committed an upload. */
+    public RemoteLogRecord log(PartitionId id) {
+        RemoteLogRecord found = logs.get(id);
+        return found == null ? RemoteLogRecord.none(id) : found;
+    }
+
+    /** The pointers of those partitions of a topic that have one. */
+    public Collection<RemoteLogRecord> logs(TopicId topic) {
+        return logs.subMap(new PartitionId(topic, 0), new PartitionId(topic, Integer.MAX_VALUE))
+                .values();
+    }
+
+    /** All pointers, those of deleted topics too. */
+    public Collection<RemoteLogRecord> logs() {
+        return logs.values();
+    }
+
+    public SortedMap<TopicId, DeletedTopicRecord> deletedTopics() {
+        return deletedTopics;
+    }
+
+    /** True for a deleted topic whose objects are all kept. */
+    public boolean isRestorable(TopicId topic) {
+        DeletedTopicRecord deleted = deletedTopics.get(topic);
+        return deleted != null && !deleted.isPurging();
+    }
+
+    /** Empty unless this cluster was restored from the backup of another. */
+    public Optional<OriginRecord> origin() {
+        return origin;
+    }
+
+    /** True from the beginning of a cluster's restore until it is complete. */
+    public boolean isBeingRestored() {
+        return origin.isPresent() && !origin.get().isComplete();
+    }
+
+    /** The ids of the other clusters whose objects this one may delete. */
+    public List<String> takenOver() {
+        return origin.map(OriginRecord::takenOver).orElse(List.of());
+    }
+
+    /** The ids of the other clusters whose objects this one is known to read. */
+    public List<String> formerClusters() {
+        return Stream.concat(origin.map(OriginRecord::source).stream(), takenOver().stream())
+                .distinct()
+                .toList();
+    }
+
+    RemoteStorageImage with(OriginRecord record) {
+        return new RemoteStorageImage(logs, deletedTopics, Optional.of(record));
+    }
+
+    RemoteStorageImage with(RemoteLogRecord record) {
+        return new RemoteStorageImage(logs.plus(record.id(), record), deletedTopics, origin);
+    }
+
+    RemoteStorageImage with(DeletedTopicRecord record) {
+        return new RemoteStorageImage(logs, deletedTopics.plus(record.topic().id(), record), origin);
+    }
+
+    RemoteStorageImage without(RemoveDeletedTopicRecord record) {
+        TreePMap<PartitionId, RemoteLogRecord> kept = logs;
+        for (int partition = 0; partition < record.partitionCount(); partition++) {
+            kept = kept.minus(new PartitionId(record.id(), partition));
+        }
+        return new RemoteStorageImage(kept, deletedTopics.minus(record.id()), origin);
+    }
+
+    /** Returns the records of this image, in key order. */
+    List<MetadataRecord> toRecords() {
+        List<MetadataRecord> records = new ArrayList<>(deletedTopics.values());
+        records.addAll(logs.values());
+        origin.ifPresent(records::add);
+        return records;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof RemoteStorageImage that
+                && logs.equals(that.logs)
+                && deletedTopics.equals(that.deletedTopics)
+                && origin.equals(that.origin);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(logs, deletedTopics, origin);
+    }
+}

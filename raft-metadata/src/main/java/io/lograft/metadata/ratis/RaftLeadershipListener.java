@@ -1,0 +1,27 @@
+package io.lograft.metadata.ratis;
+
+/**
+ * Is notified when this voter becomes or stops being the controller, and when the set of voters changes. Gains and
+ * losses of leadership strictly alternate. All methods except {@link #serverStopped} are called on one thread. None may
+ * block.
+ */
+public interface RaftLeadershipListener {
+
+    /** This voter leads under the term, has applied all that precedes it, and the cluster has its id. */
+    void becameController(long term);
+
+    /** Called when this voter is no longer the controller, possibly some time after it was deposed. */
+    void lostController();
+
+    /**
+     * Called on the controller with the current voters, when no voter change is in progress. Also called just before
+     * {@link #becameController}.
+     */
+    void votersChanged(VoterSet voters);
+
+    /**
+     * Called when the Raft server has stopped itself, because this voter was removed from the quorum or its process was
+     * paused for too long. Called at most once, on any thread.
+     */
+    void serverStopped();
+}

@@ -1,0 +1,64 @@
+package io.lograft.metadata.ratis;
+
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Rejects Raft requests that are addressed to another voter. They arrive when that voter's host name still resolves to
+ * an IP address that this broker has taken over. Ratis would serve them, and the leader would count this voter's
+ * acknowledgements twice. Thread-safe.
+ */
+record RaftRecipientInterceptor(RaftPeerId self) implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private boolean isRefused;
+
+            @Override
+            public void onMessage(Q message) {
+                if (isRefused) {
+                    return;
+                }
+                ByteString recipient =
+                        headerOf(message).map(RaftRpcRequestProto::getReplyId).orElse(self.toByteString());
+                if (recipient.equals(self.toByteString())) {
+                    super.onMessage(message);
+                } else {
+                    isRefused = true;
+                    String why = "the address of voter " + recipient.toStringUtf8() + " leads to voter " + self;
+                    call.close(Status.UNAVAILABLE.withDescription(why), new Metadata());
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isRefused) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private static Optional<RaftRpcRequestProto> headerOf(Object message) {
+        return switch (message) {
+            case AppendEntriesRequestProto append -> Optional.of(append.getServerRequest());
+            case RequestVoteRequestProto vote -> Optional.of(vote.getServerRequest());
+            case InstallSnapshotRequestProto snapshot -> Optional.of(snapshot.getServerRequest());
+            case StartLeaderElectionRequestProto election -> Optional.of(election.getServerRequest());
+            default -> Optional.empty();
+        };
+    }
+}

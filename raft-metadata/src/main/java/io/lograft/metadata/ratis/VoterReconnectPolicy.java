@@ -1,0 +1,86 @@
+package io.lograft.metadata.ratis;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Decides when to reconnect to a silent voter of the metadata quorum. Ratis connections have no keepalive, so after a
+ * network outage TCP retries only after about as long as the outage lasted, up to two minutes. A silent voter's port is
+ * therefore probed repeatedly on a separate connection.
+ *
+ * <pre>
+ * on the leader         each voter responds several times a second, and is silent since its last response
+ * on another voter      silence matters only without a leader; a voter that requests a vote is not silent
+ *
+ * the port was unreachable and is back       reconnect at once
+ * the port is reachable, the voter silent    it is more likely slow than disconnected, and would have to start over:
+ *                                            reconnect after ten seconds, and double that each time
+ * </pre>
+ *
+ * <p>Pure; times are monotonic milliseconds. Owned by: leadership thread.
+ */
+final class VoterReconnectPolicy {
+    static final long SILENT_MS = 3_000;
+    static final long INITIAL_BACKOFF_MS = 10_000;
+
+    private static final class SilentVoter {
+        /** When the voter last sent a message, or last got a connection. */
+        private long sinceMs;
+
+        private long backoffMs = INITIAL_BACKOFF_MS;
+        private boolean isProbing;
+        private boolean wasOutOfReach;
+
+        private SilentVoter(long sinceMs) {
+            this.sinceMs = sinceMs;
+        }
+    }
+
+    private final Map<RaftPeerId, SilentVoter> silent = new HashMap<>();
+
+    /**
+     * Returns the voters whose ports should be probed. Call {@link #recordAttempt} for each.
+     *
+     * @param silencesMs how long each voter that should be responding has been silent
+     */
+    List<RaftPeerId> observe(Map<RaftPeerId, Long> silencesMs, long nowMs) {
+        silent.keySet().removeIf(voter -> silencesMs.getOrDefault(voter, 0L) < SILENT_MS);
+        List<RaftPeerId> toTry = new ArrayList<>();
+        silencesMs.forEach((voter, silenceMs) -> {
+            if (silenceMs < SILENT_MS) {
+                return;
+            }
+            SilentVoter state = silent.computeIfAbsent(voter, id -> new SilentVoter(nowMs - silenceMs));
+            if (!state.isProbing) {
+                state.isProbing = true;
+                toTry.add(voter);
+            }
+        });
+        return toTry;
+    }
+
+    /** Records the outcome of a probe; true where the voter is to get a new connection now. */
+    boolean recordAttempt(RaftPeerId voter, boolean isReached, long nowMs) {
+        SilentVoter state = silent.get(voter);
+        if (state == null) {
+            return false; // The voter has sent a message meanwhile.
+        }
+        state.isProbing = false;
+        if (!isReached) {
+            state.wasOutOfReach = true;
+            return false;
+        }
+        if (!state.wasOutOfReach) {
+            if (nowMs - state.sinceMs < state.backoffMs) {
+                return false;
+            }
+            state.backoffMs *= 2;
+        }
+        state.wasOutOfReach = false;
+        state.sinceMs = nowMs;
+        return true;
+    }
+}

@@ -1,0 +1,46 @@
+package io.lograft.table;
+
+import io.lograft.cli.FileErrorMessages;
+import io.lograft.client.LograftException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.exceptions.RESTException;
+
+/** Formats a table worker's exception as one line with its root cause, which the libraries wrap in several layers. */
+final class TableFailureFormatter {
+    private static final int CAUSES_MAX = 10;
+
+    private TableFailureFormatter() {}
+
+    static String of(Throwable failure) {
+        if (failure instanceof LograftException ofCluster) {
+            return ofCluster.getMessage();
+        }
+        if (failure instanceof CommitStateUnknownException) {
+            return "the outcome of a commit is unknown, so the table is read again: " + of(failure.getCause());
+        }
+        if (failure instanceof UncheckedIOException) {
+            return of(failure.getCause());
+        }
+        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .toList();
+        String outer = (failure instanceof RESTException ? "the catalog has failed: " : "") + lineOf(failure);
+        String inner = lineOf(causes.getLast());
+        return outer.contains(inner) || failure.getCause() instanceof LograftException ? outer : outer + ": " + inner;
+    }
+
+    private static String lineOf(Throwable failure) {
+        if (failure instanceof FileSystemException ofFile) {
+            return FileErrorMessages.text(ofFile);
+        }
+        return Objects.requireNonNullElse(failure.getMessage(), failure.toString())
+                .lines()
+                .findFirst()
+                .orElse("");
+    }
+}

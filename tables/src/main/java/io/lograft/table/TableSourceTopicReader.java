@@ -1,0 +1,158 @@
+package io.lograft.table;
+
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.ReadMemory;
+import io.lograft.client.TopicDescription;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.Isolation;
+import io.lograft.model.TopicPartition;
+import io.lograft.table.commit.TableSourceOffset;
+import io.lograft.table.commit.TableSourceTopicId;
+import io.lograft.table.commit.TableSourceTopicState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the metadata and the committed records of an Iceberg table's source topic. Owned by: the table's thread. */
+final class TableSourceTopicReader implements AutoCloseable {
+    /**
+     * A consumer that is given any memory ends a poll after a few megabytes of decompressed batches. Otherwise only the
+     * number of records would bound it. The prefetch is bounded by the options, so nothing needs to be refused.
+     */
+    private static final ReadMemory SMALL_POLLS = new ReadMemory() {
+        @Override
+        public boolean tryTake(long bytes) {
+            return true;
+        }
+
+        @Override
+        public void release(long bytes) {}
+
+        @Override
+        public long bytesMax() {
+            return Integer.MAX_VALUE;
+        }
+    };
+
+    /** The first offset of a partition at which it differs from what was read. */
+    record Divergence(int partition, long offset) {
+        /** Returns empty for any other failure, and if the broker is too old to send the offset. */
+        static Optional<Divergence> in(LograftException thrown) {
+            Failure failure = thrown.failure();
+            return failure.detail(Failure.PARTITION)
+                    .flatMap(partition -> failure.detail(Failure.DIVERGING_OFFSET)
+                            .map(offset -> new Divergence(Integer.parseInt(partition), Long.parseLong(offset))));
+        }
+    }
+
+    private final Lograft cluster;
+    private final String topic;
+    private final ConsumerOptions options;
+
+    /** Null while nothing is read. */
+    private Consumer consumer;
+
+    private TableSourceTopicId readOrigin;
+
+    TableSourceTopicReader(Lograft cluster, String topic, long prefetchBytes) {
+        this.cluster = cluster;
+        this.topic = topic;
+        this.options = ConsumerOptions.builder()
+                .isolation(Isolation.COMMITTED)
+                .offsetReset(OffsetReset.ERROR)
+                .prefetchBytes(prefetchBytes)
+                .pollRecordsMax(500)
+                .build();
+    }
+
+    TableSourceTopicState describe() {
+        String clusterId = cluster.admin().describeCluster().clusterId();
+        if (clusterId.isEmpty()) {
+            throw new LograftException(
+                    ErrorCode.UNAVAILABLE, "the broker is starting, and does not know its cluster yet");
+        }
+        TopicDescription described = cluster.admin().describeTopic(topic);
+        Map<Integer, TableSourceTopicState.Log> logs = new HashMap<>();
+        for (TopicDescription.Partition partition : described.partitions()) {
+            partition
+                    .log()
+                    .ifPresent(log -> logs.put(
+                            partition.number(),
+                            new TableSourceTopicState.Log(
+                                    log.logStart(), log.lastStableOffset(), log.gaps(), partition.lastUncleanEpoch())));
+        }
+        return new TableSourceTopicState(
+                new TableSourceTopicId(clusterId, described.id().toString()),
+                described.partitions().size(),
+                logs);
+    }
+
+    /** Returns the topic's cluster id and topic id, or empty if it does not exist. */
+    Optional<TableSourceTopicId> origin() {
+        try {
+            return Optional.of(describe().origin());
+        } catch (LograftException failure) {
+            if (failure.code() == ErrorCode.UNKNOWN_TOPIC) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    /** Keeps what was fetched ahead if reading continues where it was. */
+    void startAt(TableSourceTopicId origin, Map<Integer, TableSourceOffset> start) {
+        if (consumer != null && origin.equals(readOrigin) && marks().equals(start)) {
+            return;
+        }
+        close();
+        readOrigin = origin;
+        consumer = cluster.consumerWithin(SMALL_POLLS, Optional.empty(), options);
+        consumer.assign(start.keySet().stream()
+                .map(partition -> new TopicPartition(topic, partition))
+                .toList());
+        start.forEach(this::seek);
+    }
+
+    void seek(int partition, TableSourceOffset mark) {
+        consumer.seek(new TopicPartition(topic, partition), new OffsetAndMetadata(mark.offset(), mark.epoch(), ""));
+    }
+
+    List<ConsumerRecord> poll(Duration timeout) {
+        return consumer.poll(timeout);
+    }
+
+    /** Returns the consumer's positions, which also advance past transaction markers and aborted records. */
+    Map<Integer, TableSourceOffset> marks() {
+        Map<Integer, TableSourceOffset> marks = new HashMap<>();
+        consumer.positions()
+                .forEach((partition, at) ->
+                        marks.put(partition.partition(), new TableSourceOffset(at.offset(), at.leaderEpoch())));
+        return marks;
+    }
+
+    /** Why a partition cannot be read, although the consumer keeps retrying. */
+    Optional<String> readFailure() {
+        return consumer.assignment().stream()
+                .flatMap(partition -> consumer.readFailure(partition).stream())
+                .map(LograftException::getMessage)
+                .findFirst();
+    }
+
+    /** The next {@link #startAt} reads with a new consumer. */
+    @Override
+    public void close() {
+        if (consumer != null) {
+            consumer.close();
+            consumer = null;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.lograft.table;
+
+import io.lograft.broker.remote.store.S3ConnectionSettings;
+import io.lograft.broker.remote.store.S3SettingNames;
+import io.lograft.broker.schema.SchemaFinder;
+import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.table.IcebergExportJob;
+import io.lograft.cli.table.IcebergTableDestination;
+import io.lograft.client.Lograft;
+import io.lograft.table.lake.IcebergTableCatalog;
+import io.lograft.table.lake.LocalTableFileStore;
+import io.lograft.table.lake.PathIcebergCatalog;
+import io.lograft.table.lake.RestCatalogClient;
+import io.lograft.table.lake.S3TableFileStore;
+import io.lograft.table.lake.TableFileStore;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The options, clients, file store and memory budget that all Iceberg tables of a worker share.
+ *
+ * @param warnings takes lines for the person who runs the worker, from any thread
+ */
+record TableWorkerContext(
+        IcebergExportJob job,
+        Lograft cluster,
+        SchemaFinder registry,
+        TableFileStore store,
+        Map<String, String> catalogConfig,
+        TableWorkerMemoryBudget memory,
+        Consumer<String> warnings)
+        implements AutoCloseable {
+
+    /** Creates the context, and throws if an option is invalid. */
+    static TableWorkerContext of(IcebergExportJob job, CliContext context, Lograft cluster) throws IOException {
+        TableFileStore store = storeOf(job);
+        Map<String, String> catalogConfig = job.catalogConfig().isPresent()
+                ? catalogConfig(job.catalogConfig().get())
+                : Map.of();
+        job.topics().forEach(topic -> context.checkTopic(cluster, topic));
+        return new TableWorkerContext(
+                job,
+                cluster,
+                job.registry()
+                        .externalRegistry(context, cluster)
+                        .map(SchemaFinder::of)
+                        .orElseGet(() -> SchemaFinder.builtIn(cluster.admin().schemas())),
+                store,
+                catalogConfig,
+                new TableWorkerMemoryBudget(
+                        Runtime.getRuntime().maxMemory(), job.topics().size()),
+                line -> context.err().println("warning: " + TerminalEscaper.escapeLine(line)));
+    }
+
+    private static TableFileStore storeOf(IcebergExportJob job) {
+        Optional<String> url = job.destination().url();
+        if (url.isPresent() && url.get().startsWith(IcebergTableDestination.FILE)) {
+            return new LocalTableFileStore();
+        }
+        IcebergExportJob.Bucket bucket = job.bucket();
+        S3ConnectionSettings access = new S3ConnectionSettings(
+                        bucket.endpoint(), bucket.region(), Optional.of(bucket.credentials()))
+                .withNames(new S3SettingNames("--to", "--s3-"));
+        url.flatMap(access::faultWith).ifPresent(fault -> {
+            throw new CliFailure("INVALID_CONFIG", fault);
+        });
+        return new S3TableFileStore(access);
+    }
+
+    private static Map<String, String> catalogConfig(Path file) throws IOException {
+        Properties properties = new Properties();
+        try (Reader text = Files.newBufferedReader(file)) {
+            properties.load(text);
+        }
+        String authType = Boolean.parseBoolean(properties.getProperty("rest.sigv4-enabled"))
+                ? "sigv4"
+                : properties.getProperty("rest.auth.type", "none").toLowerCase(Locale.ROOT);
+        if (!authType.matches("none|basic|oauth2")) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    file + " asks for " + authType + ", but a worker signs in to a catalog only with basic or oauth2");
+        }
+        return properties.stringPropertyNames().stream()
+                .collect(Collectors.toMap(name -> name, properties::getProperty));
+    }
+
+    IcebergTableCatalog catalogOf(String topic) {
+        IcebergTableDestination destination = job.destination();
+        return destination.catalog().isPresent()
+                ? new RestCatalogClient(store, destination, topic, catalogConfig)
+                : new PathIcebergCatalog(store, destination.nameOf(topic));
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

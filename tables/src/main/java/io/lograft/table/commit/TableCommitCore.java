@@ -1,0 +1,190 @@
+package io.lograft.table.commit;
+
+import io.lograft.cli.table.IcebergExportJob.Adoption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The pure core of an Iceberg table's exactly-once commits. It decides where each round starts reading, and which
+ * offsets it commits. Owned by: the table's thread.
+ *
+ * <p>A round is {@link #begin}, any number of {@link #reached} and {@link #diverged}, and {@link #end}. The core never
+ * learns a commit's result. Whether it succeeded, was rejected, timed out, or was confirmed and then lost, the next
+ * round starts at the position stored in the table.
+ */
+public final class TableCommitCore {
+    /** How a round begins. */
+    public sealed interface Start {}
+
+    public record ReadFrom(Map<Integer, TableSourceOffset> marks) implements Start {}
+
+    /** The round is blocked by a transient problem. */
+    public record Wait(String reason) implements Start {}
+
+    /** Continuing could lose or duplicate records, so an operator must decide. */
+    public record Stop(String reason) implements Start {}
+
+    private final boolean acceptsGaps;
+
+    /**
+     * The requested adoption. It is cleared once the table has this topic's origin, so that a worker does not take the
+     * table back from another.
+     */
+    private Optional<Adoption> adoption;
+
+    private TablePosition stored;
+    private TableSourceTopicId origin;
+    private final Map<Integer, TableSourceOffset> marks = new TreeMap<>();
+    private final List<String> notes = new ArrayList<>();
+
+    /** The notes of partitions that have been read again from an earlier offset, but have not had a record since. */
+    private final Map<Integer, String> divergences = new HashMap<>();
+
+    public TableCommitCore(Optional<Adoption> adoption, boolean acceptsGaps) {
+        this.adoption = adoption;
+        this.acceptsGaps = acceptsGaps;
+    }
+
+    /** Starts a round, and discards the previous one's state. The position must be freshly loaded from the table. */
+    public Start begin(TablePosition position, TableSourceTopicState topic) {
+        stored = position;
+        origin = topic.origin();
+        marks.clear();
+        notes.clear();
+        divergences.clear();
+        if (origin.equals(stored.origin())) {
+            adoption = Optional.empty();
+            marks.putAll(stored.marks());
+        } else if (!adopt()) {
+            return new Stop("the table was written from " + stored.origin() + ", but this is " + origin + "; "
+                    + adviceOnAdoption());
+        }
+        if (marks.isEmpty()) {
+            return beginAtFirstRecords(topic);
+        }
+        if (marks.size() > topic.partitionCount()) {
+            // A restore may bring a topic back without its newest partitions.
+            return new Stop("the table has " + marks.size() + " partitions, but the topic has only "
+                    + topic.partitionCount() + "; add the others to the topic");
+        }
+        for (int partition = 0; partition < topic.partitionCount(); partition++) {
+            marks.putIfAbsent(partition, TableSourceOffset.at(0));
+        }
+        List<String> missing = skipDeletedRecords(topic);
+        if (!missing.isEmpty() && !acceptsGaps) {
+            return new Stop("the topic has deleted records that the table lacks: "
+                    + missing.stream().limit(3).collect(Collectors.joining(", "))
+                    + (missing.size() > 3 ? " and more" : "") + "; --accept-gap continues without them");
+        }
+        missing.forEach(range -> notes.add("skipped " + range + ", which the topic had deleted"));
+        return new ReadFrom(Map.copyOf(marks));
+    }
+
+    private boolean adopt() {
+        Optional<Adoption> way =
+                adoption.flatMap(asked -> asked == Adoption.AUTO ? inferredAdoption() : Optional.of(asked));
+        if (way.equals(Optional.of(Adoption.OFFSETS))) {
+            stored.marksIn(origin).ifPresentOrElse(marks::putAll, this::takeOffsetsOfCopy);
+        }
+        way.ifPresent(chosen -> notes.add("adopted " + origin + " after " + stored.origin()
+                + (chosen == Adoption.OFFSETS ? ", at the same offsets" : ", from its start")));
+        return way.isPresent();
+    }
+
+    /** Adopts the stored offsets without their epochs, which are meaningless in another topic. */
+    private void takeOffsetsOfCopy() {
+        stored.marks().forEach((partition, mark) -> marks.put(partition, TableSourceOffset.at(mark.offset())));
+    }
+
+    /**
+     * Infers how to adopt the topic. Empty for another topic in another cluster, which has the same offsets only if it
+     * is a mirror's copy.
+     */
+    private Optional<Adoption> inferredAdoption() {
+        if (stored.marksIn(origin).isPresent()) {
+            return Optional.of(Adoption.OFFSETS);
+        }
+        return Optional.of(Adoption.START).filter(start -> isSameCluster());
+    }
+
+    private boolean isSameCluster() {
+        return origin.clusterId().equals(stored.origin().clusterId());
+    }
+
+    private String adviceOnAdoption() {
+        return inferredAdoption()
+                .map(way -> way == Adoption.OFFSETS
+                        ? (isSameCluster()
+                                ? "--adopt continues where the table has left this topic"
+                                : "if this cluster replaces the other, continue with --adopt")
+                        : "--adopt adds the new topic's records to the table")
+                .orElse("continue with --adopt offsets for a mirror's copy, or else with --adopt start");
+    }
+
+    private Start beginAtFirstRecords(TableSourceTopicState topic) {
+        if (topic.offlinePartition().isPresent()) {
+            return new Wait("partition " + topic.offlinePartition().getAsInt() + " has no leader");
+        }
+        topic.logs().forEach((partition, log) -> marks.put(partition, TableSourceOffset.at(log.start())));
+        return new ReadFrom(Map.copyOf(marks));
+    }
+
+    /** Returns the ranges that had records. The offsets that a restore has jumped over had none. */
+    private List<String> skipDeletedRecords(TableSourceTopicState topic) {
+        List<String> missing = new ArrayList<>();
+        new TreeMap<>(topic.logs()).forEach((partition, log) -> {
+            long offset = marks.get(partition).offset();
+            if (offset < log.start()) {
+                if (log.gaps().countBetween(offset, log.start()) > 0) {
+                    missing.add("offsets " + offset + " to " + (log.start() - 1) + " of partition " + partition);
+                }
+                marks.put(partition, TableSourceOffset.at(log.start()));
+            }
+        });
+        return missing;
+    }
+
+    /**
+     * Records that the round holds all records below these positions. One without an epoch is ignored: it only repeats
+     * a seek, and storing it would hide a second truncation.
+     */
+    public void reached(Map<Integer, TableSourceOffset> now) {
+        now.forEach((partition, mark) -> {
+            if (mark.hasEpoch()) {
+                marks.put(partition, mark);
+                Optional.ofNullable(divergences.remove(partition)).ifPresent(notes::add);
+            }
+        });
+    }
+
+    /**
+     * Handles the truncation of records that were already read, and returns where to resume. Their rows stay, because
+     * they may be the only copy. Call {@link #reached} first.
+     */
+    public TableSourceOffset diverged(int partition, long atOffset) {
+        divergences.put(
+                partition,
+                "partition " + partition + " lost offsets " + atOffset + " to "
+                        + (marks.get(partition).offset() - 1) + ", whose rows stay in the table");
+        return TableSourceOffset.at(atOffset);
+    }
+
+    /**
+     * Ends the round, and returns what to commit with its rows. Empty if nothing has changed, or if the rows must be
+     * dropped.
+     *
+     * @param originNow fetched after the last record was read; empty if the topic has been deleted
+     */
+    public Optional<TableCommit> end(Optional<TableSourceTopicId> originNow) {
+        TablePosition next = stored.movedTo(origin, marks);
+        boolean mayBeForeign = !originNow.orElse(origin).equals(origin);
+        return next.equals(stored) || mayBeForeign
+                ? Optional.empty()
+                : Optional.of(new TableCommit(stored, next, List.copyOf(notes)));
+    }
+}

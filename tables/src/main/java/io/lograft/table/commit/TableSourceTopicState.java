@@ -1,0 +1,28 @@
+package io.lograft.table.commit;
+
+import io.lograft.model.OffsetGaps;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/**
+ * The identity and log offsets of an Iceberg table's source topic at the start of a round.
+ *
+ * @param logs by the numbers of the partitions whose leaders have answered
+ */
+public record TableSourceTopicState(TableSourceTopicId origin, int partitionCount, Map<Integer, Log> logs) {
+    /**
+     * A partition's log.
+     *
+     * @param end the last stable offset
+     * @param lastUncleanEpoch the last leader epoch that may have begun with a loss of records
+     */
+    public record Log(long start, long end, OffsetGaps gaps, int lastUncleanEpoch) {}
+
+    /** The first partition whose leader has not answered. */
+    public OptionalInt offlinePartition() {
+        return IntStream.range(0, partitionCount)
+                .filter(partition -> !logs.containsKey(partition))
+                .findFirst();
+    }
+}

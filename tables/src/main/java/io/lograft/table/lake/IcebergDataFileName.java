@@ -1,0 +1,47 @@
+package io.lograft.table.lake;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The name of an Iceberg data file that a worker has written: {@code lograft-TABLE-MILLISECONDS-RANDOM.parquet}.
+ * Maintenance touches no file with another name, and none of another table in the same folder.
+ */
+record IcebergDataFileName(UUID table, Instant written) {
+    static final String PREFIX = "lograft-";
+
+    /** A file that no snapshot has is deleted at this age. */
+    static final Duration ORPHAN_AGE = Duration.ofDays(3);
+
+    /** A frozen worker must not commit a file that another has deleted as an orphan. */
+    static final Duration COMMIT_AGE_MAX = Duration.ofDays(1);
+
+    private static final Pattern NAME =
+            Pattern.compile(PREFIX + "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})-(\\d{1,15})-.*");
+
+    /** Empty for a file of another program. */
+    static Optional<IcebergDataFileName> of(String url) {
+        Matcher parts = NAME.matcher(lastPartOf(url));
+        return parts.matches()
+                ? Optional.of(new IcebergDataFileName(
+                        UUID.fromString(parts.group(1)), Instant.ofEpochMilli(Long.parseLong(parts.group(2)))))
+                : Optional.empty();
+    }
+
+    static String lastPartOf(String url) {
+        return url.substring(url.lastIndexOf('/') + 1);
+    }
+
+    /** A new name at each call. */
+    String unique() {
+        return PREFIX + table + "-" + written.toEpochMilli() + "-" + UUID.randomUUID() + ".parquet";
+    }
+
+    boolean isOlderThan(Duration age, Instant now) {
+        return written.plus(age).isBefore(now);
+    }
+}

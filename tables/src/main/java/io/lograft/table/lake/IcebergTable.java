@@ -1,0 +1,228 @@
+package io.lograft.table.lake;
+
+import io.lograft.table.column.ColumnChange;
+import io.lograft.table.column.RecordColumns;
+import io.lograft.table.commit.TableCommit;
+import io.lograft.table.commit.TablePosition;
+import io.lograft.table.commit.TableSourceTopicId;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdateProperties;
+import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.util.SnapshotUtil;
+
+/**
+ * An Iceberg table as one round has loaded it. It commits data files atomically with the table's position, which is its
+ * source offsets.
+ *
+ * <p>The position is stored twice in each commit. The copy in the snapshot follows a rollback. The copy in the table's
+ * properties is for the case that another program has rewritten the files, and has expired all snapshots of the
+ * workers.
+ */
+public final class IcebergTable {
+    static final String POSITION = "lograft.position";
+    static final String NOTES = "lograft.notes";
+
+    private static final int NOTES_MAX = 200;
+
+    private final Table table;
+    private final IcebergFileIo files;
+    private final UUID id;
+
+    IcebergTable(Table table, IcebergFileIo files) {
+        this.table = table;
+        this.files = files;
+        this.id = table.uuid();
+    }
+
+    static Map<String, String> firstProperties(TableSourceTopicId origin) {
+        return Map.of(
+                POSITION,
+                TablePosition.ofNewTable(origin).encoded(),
+                TableProperties.FORMAT_VERSION,
+                "2",
+                TableProperties.MAX_SNAPSHOT_AGE_MS,
+                Long.toString(IcebergSnapshotExpiry.USUAL_AGE.toMillis()));
+    }
+
+    Table iceberg() {
+        return table;
+    }
+
+    IcebergFileIo files() {
+        return files;
+    }
+
+    public TablePosition position() {
+        return positionOf(table);
+    }
+
+    public TablePosition reloadedPosition() {
+        table.refresh();
+        return position();
+    }
+
+    static TablePosition positionOf(Table table) {
+        String text = StreamSupport.stream(SnapshotUtil.currentAncestors(table).spliterator(), false)
+                .flatMap(snapshot -> Stream.ofNullable(snapshot.summary()))
+                .flatMap(summary -> Stream.ofNullable(summary.get(POSITION)))
+                .findFirst()
+                .or(() -> positionInProperties(table))
+                .orElseThrow(() -> new IllegalStateException(
+                        "the table exists, but no worker has written it; choose another destination"));
+        try {
+            return TablePosition.decode(text);
+        } catch (RuntimeException unreadable) {
+            throw new IllegalStateException("the table's " + POSITION + " cannot be read", unreadable);
+        }
+    }
+
+    /** The property has the position of the last commit, which is wrong if the table was rolled back to before that. */
+    private static Optional<String> positionInProperties(Table table) {
+        Snapshot current = table.currentSnapshot();
+        for (Snapshot other : table.snapshots()) {
+            if (current != null
+                    && other.sequenceNumber() > current.sequenceNumber()
+                    && other.summary() != null
+                    && other.summary().containsKey(POSITION)) {
+                throw new IllegalStateException(
+                        "the table was rolled back to a snapshot whose offsets are no longer known;" + " make snapshot "
+                                + other.snapshotId() + " or a later one current");
+            }
+        }
+        return Optional.ofNullable(table.properties().get(POSITION));
+    }
+
+    public long rowCount() {
+        return Optional.ofNullable(table.currentSnapshot())
+                .map(snapshot -> snapshot.summary().get(SnapshotSummary.TOTAL_RECORDS_PROP))
+                .map(Long::valueOf)
+                .orElse(0L);
+    }
+
+    public Optional<Instant> lastCommit() {
+        return Optional.ofNullable(table.currentSnapshot())
+                .map(Snapshot::timestampMillis)
+                .map(Instant::ofEpochMilli);
+    }
+
+    /** The number of fields, counting nested ones. */
+    public int columnCount() {
+        return TypeUtil.indexById(schema().asStruct()).size();
+    }
+
+    public Schema schema() {
+        return table.schema();
+    }
+
+    /** Commits changes that were worked out for the present {@link #schema}. */
+    public void change(List<ColumnChange> changes) {
+        Schema schema = schema();
+        UpdateSchema update = table.updateSchema();
+        for (ColumnChange change : changes) {
+            switch (change) {
+                case ColumnChange.Add add ->
+                    update.addColumn(
+                            add.parentId() == ColumnChange.TOP ? null : schema.findColumnName(add.parentId()),
+                            add.name(),
+                            add.type(),
+                            add.doc());
+                case ColumnChange.Widen widen -> update.updateColumn(schema.findColumnName(widen.id()), widen.type());
+            }
+        }
+        update.commit();
+    }
+
+    /** Returns a writer for a day since 1970, which is null for rows without a timestamp. */
+    public DailyParquetWriter writerOf(Integer day, Instant now) {
+        return new DailyParquetWriter(table, byDay(), day, now);
+    }
+
+    /**
+     * Returns the partition spec by day. It stays valid for new files even if the table's partitioning has been
+     * changed.
+     */
+    PartitionSpec byDay() {
+        return table.specs().values().stream()
+                .filter(spec -> spec.fields().size() == 1
+                        && spec.fields().getFirst().transform().toString().equals("day")
+                        && RecordColumns.TIMESTAMP.equals(
+                                schema().findColumnName(spec.fields().getFirst().sourceId())))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "the table is no longer partitioned by the day of " + RecordColumns.TIMESTAMP));
+    }
+
+    /**
+     * Commits files and their position together. Returns false if another writer came first. If it throws, the commit
+     * may have been made.
+     */
+    public boolean append(TableCommit commit, List<DataFile> written, Instant now) throws IOException {
+        if (written.stream().anyMatch(file -> isTooOld(file, now))) {
+            return false;
+        }
+        Schema ofFiles = schema();
+        files.cancelDeletions();
+        try {
+            Transaction both = table.newTransaction();
+            AppendFiles append = both.newAppend();
+            written.forEach(append::appendFile);
+            // Iceberg retries an append on top of any other commit, and asks this again each time.
+            append.set(POSITION, commit.to().encoded())
+                    .validateWith(ancestors -> isSame(both.table(), ofFiles) && commit.fits(positionOf(both.table())))
+                    .commit();
+            UpdateProperties properties =
+                    both.updateProperties().set(POSITION, commit.to().encoded());
+            if (!commit.notes().isEmpty()) {
+                properties.set(NOTES, notesWith(commit.notes(), now));
+            }
+            properties.commit();
+            both.commitTransaction();
+        } catch (ValidationException | CommitFailedException overtaken) {
+            return false;
+        }
+        files.deleteRequested();
+        return true;
+    }
+
+    static boolean isTooOld(DataFile file, Instant now) {
+        return IcebergDataFileName.of(file.location())
+                .orElseThrow()
+                .isOlderThan(IcebergDataFileName.COMMIT_AGE_MAX, now);
+    }
+
+    /**
+     * Returns true if the table and the files' schema are unchanged. A catalog that has lost a schema change reuses its
+     * column ids.
+     */
+    private boolean isSame(Table current, Schema ofFiles) {
+        Schema now = current.schemas().get(ofFiles.schemaId());
+        return current.uuid().equals(id) && now != null && now.asStruct().equals(ofFiles.asStruct());
+    }
+
+    private String notesWith(List<String> more, Instant now) {
+        List<String> all = Stream.concat(
+                        table.properties().getOrDefault(NOTES, "").lines(),
+                        more.stream().map(note -> now + " " + note))
+                .toList();
+        return String.join("\n", all.subList(Math.max(0, all.size() - NOTES_MAX), all.size()));
+    }
+}

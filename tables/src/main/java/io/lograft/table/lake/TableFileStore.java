@@ -1,0 +1,30 @@
+package io.lograft.table.lake;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The storage for the files of Iceberg tables, which are read and written whole by URL. A write is atomic, and durable
+ * when it returns. Thread-safe.
+ */
+public interface TableFileStore extends AutoCloseable {
+    /** Reads a file, or returns empty if it does not exist. */
+    Optional<byte[]> read(String url) throws IOException;
+
+    void write(String url, List<ByteBuffer> parts) throws IOException;
+
+    /** Creates a file, or returns false if it exists. After an exception it may have been written. */
+    boolean create(String url, byte[] content) throws IOException;
+
+    /** The names in a folder that begin with the prefix. */
+    void list(String folderUrl, String prefix, Consumer<String> names) throws IOException;
+
+    /** Deletes a file, if it exists. */
+    void delete(String url) throws IOException;
+
+    @Override
+    default void close() {}
+}

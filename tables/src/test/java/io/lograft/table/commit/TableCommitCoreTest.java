@@ -1,0 +1,160 @@
+package io.lograft.table.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.cli.table.IcebergExportJob.Adoption;
+import io.lograft.model.OffsetGaps;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TableCommitCoreTest {
+    private static final TableSourceTopicId ORIGIN = new TableSourceTopicId("c", "t");
+    private static final TableSourceOffset MARK = new TableSourceOffset(150, 3);
+    private static final TablePosition STORED = new TablePosition(ORIGIN, Map.of(0, MARK), 2);
+
+    private final TableCommitCore core = new TableCommitCore(Optional.empty(), false);
+
+    private static TableSourceTopicState.Log from(long start) {
+        return new TableSourceTopicState.Log(start, start + 500, OffsetGaps.NONE, -1);
+    }
+
+    private static TableSourceTopicState topic(TableSourceTopicId origin, TableSourceTopicState.Log log) {
+        return new TableSourceTopicState(origin, 1, Map.of(0, log));
+    }
+
+    private static TableCommitCore.Start at(TableSourceOffset mark) {
+        return new TableCommitCore.ReadFrom(Map.of(0, mark));
+    }
+
+    @Test
+    void theStoredFormIsFixed() {
+        String text = "{\"version\":1,\"cluster\":\"c\",\"topic\":\"t\",\"errorRows\":2,\"offsets\":{\"0\":[150,3]}}";
+
+        assertThat(STORED.encoded()).isEqualTo(text);
+        assertThat(TablePosition.decode(text)).isEqualTo(STORED);
+    }
+
+    @Test
+    void aNewTableBeginsAtTheFirstRecordsOnceAllAreKnown() {
+        TablePosition empty = TablePosition.ofNewTable(ORIGIN);
+
+        assertThat(core.begin(empty, topic(ORIGIN, from(40)))).isEqualTo(at(TableSourceOffset.at(40)));
+        assertThat(core.begin(empty, new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(40)))))
+                .isEqualTo(new TableCommitCore.Wait("partition 1 has no leader"));
+    }
+
+    @Test
+    void anIdleRoundCommitsNothing() {
+        core.begin(STORED, topic(ORIGIN, from(0)));
+        core.reached(Map.of(0, MARK));
+
+        assertThat(core.end(Optional.of(ORIGIN))).isEmpty();
+    }
+
+    @Test
+    void afterALossThePositionStaysUntilANewRecordComes() {
+        core.begin(STORED, topic(ORIGIN, from(0)));
+        core.reached(Map.of(0, core.diverged(0, 100)));
+        assertThat(core.end(Optional.of(ORIGIN))).isEmpty();
+
+        core.reached(Map.of(0, new TableSourceOffset(101, 4)));
+        TableCommit commit = core.end(Optional.of(ORIGIN)).orElseThrow();
+
+        assertThat(commit.to().marks()).containsEntry(0, new TableSourceOffset(101, 4));
+        assertThat(commit.notes()).containsExactly("partition 0 lost offsets 100 to 149, whose rows stay in the table");
+    }
+
+    @Test
+    void deletedRecordsStopTheTableUntilTheGapIsAccepted() {
+        TableSourceTopicState topic = new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(200), 1, from(7)));
+        assertThat(((TableCommitCore.Stop) core.begin(STORED, topic)).reason())
+                .contains("offsets 150 to 199 of partition 0, offsets 0 to 6 of partition 1", "--accept-gap");
+
+        TableCommitCore accepting = new TableCommitCore(Optional.empty(), true);
+        assertThat(accepting.begin(STORED, topic))
+                .isEqualTo(
+                        new TableCommitCore.ReadFrom(Map.of(0, TableSourceOffset.at(200), 1, TableSourceOffset.at(7))));
+        assertThat(accepting.end(Optional.of(ORIGIN)).orElseThrow().notes()).hasSize(2);
+    }
+
+    @Test
+    void theJumpAfterARestoreIsNoLoss() {
+        long after = 2 * OffsetGaps.STEP;
+        TableSourceTopicState.Log log =
+                new TableSourceTopicState.Log(after, after, new OffsetGaps(List.of(100L, after)), 4);
+
+        assertThat(core.begin(STORED, topic(ORIGIN, log))).isEqualTo(at(TableSourceOffset.at(after)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other, t, AUTO, 150, 3",
+        "c, other, AUTO, 20, -1",
+        "other, other, OFFSETS, 150, -1",
+        "other, other, START, 20, -1"
+    })
+    void anotherOriginNeedsAnAdoption(String cluster, String id, Adoption adoption, long offset, int epoch) {
+        TableSourceTopicState topic = topic(new TableSourceTopicId(cluster, id), from(20));
+        assertThat(((TableCommitCore.Stop) core.begin(STORED, topic)).reason()).contains("--adopt");
+
+        TableCommitCore adopting = new TableCommitCore(Optional.of(adoption), false);
+        assertThat(adopting.begin(STORED, topic)).isEqualTo(at(new TableSourceOffset(offset, epoch)));
+        TablePosition adopted =
+                adopting.end(Optional.of(topic.origin())).orElseThrow().to();
+
+        assertThat(adopting.begin(adopted, topic)).isInstanceOf(TableCommitCore.ReadFrom.class);
+        assertThat(adopting.begin(STORED, topic)).as("a second time").isInstanceOf(TableCommitCore.Stop.class);
+    }
+
+    @Test
+    void aTopicThatIsRestoredAfterAnotherWasAdoptedContinuesAtItsOwnOffsets() {
+        TableSourceTopicState recreated = topic(new TableSourceTopicId("c", "recreated"), from(0));
+        TableCommitCore adopting = new TableCommitCore(Optional.of(Adoption.AUTO), false);
+        adopting.begin(STORED, recreated);
+        adopting.reached(Map.of(0, new TableSourceOffset(2, 0)));
+        TablePosition adopted =
+                adopting.end(Optional.of(recreated.origin())).orElseThrow().to();
+
+        TableCommitCore again = new TableCommitCore(Optional.of(Adoption.AUTO), false);
+
+        assertThat(again.begin(TablePosition.decode(adopted.encoded()), topic(ORIGIN, from(0))))
+                .isEqualTo(at(MARK));
+    }
+
+    @Test
+    void theWayBackFromAMirrorsCopyContinuesAtTheCopysOffsets() {
+        TableSourceTopicState copy = topic(new TableSourceTopicId("standby", "copy"), from(0));
+        TableCommitCore away = new TableCommitCore(Optional.of(Adoption.OFFSETS), false);
+        away.begin(STORED, copy);
+        away.reached(Map.of(0, new TableSourceOffset(400, 1)));
+        TablePosition atCopy =
+                away.end(Optional.of(copy.origin())).orElseThrow().to();
+
+        TableCommitCore back = new TableCommitCore(Optional.of(Adoption.OFFSETS), false);
+
+        assertThat(back.begin(atCopy, topic(ORIGIN, from(0)))).isEqualTo(at(TableSourceOffset.at(400)));
+    }
+
+    @Test
+    void theOffsetsOfAnotherTopicInAnotherClusterAreNotGuessed() {
+        TableCommitCore adopting = new TableCommitCore(Optional.of(Adoption.AUTO), false);
+
+        assertThat(((TableCommitCore.Stop) adopting.begin(STORED, topic(new TableSourceTopicId("x", "y"), from(0))))
+                        .reason())
+                .contains("--adopt offsets", "--adopt start");
+    }
+
+    @Test
+    void theLastRecordsOfADeletedTopicAreCommittedButNoneOfAnotherCluster() {
+        core.begin(STORED, topic(ORIGIN, from(0)));
+        core.reached(Map.of(0, new TableSourceOffset(160, 3)));
+
+        assertThat(core.end(Optional.empty())).isPresent();
+        assertThat(core.end(Optional.of(new TableSourceTopicId("rehearsal", "t"))))
+                .isEmpty();
+    }
+}
