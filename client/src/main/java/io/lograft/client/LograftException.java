@@ -20,9 +20,13 @@ import io.lograft.model.Failure;
  * <p>Immutable; may be passed between threads.
  */
 public sealed class LograftException extends RuntimeException permits TransactionException {
-    private static final long serialVersionUID = 2L;
+    private static final long serialVersionUID = 1L;
 
-    private final Failure failure;
+    private final ErrorCode code;
+    private final String reason;
+
+    /** Null after deserialization. It is transient because releases up to 0.5.0 could not read it. */
+    private final transient Failure failure;
 
     public LograftException(ErrorCode code, String message) {
         this(new Failure(code, message));
@@ -34,26 +38,33 @@ public sealed class LograftException extends RuntimeException permits Transactio
 
     public LograftException(Failure failure) {
         super(failure.toString());
+        this.code = failure.code();
+        this.reason = failure.message();
         this.failure = failure;
     }
 
     public LograftException(Failure failure, Throwable cause) {
         super(failure.toString(), cause);
+        this.code = failure.code();
+        this.reason = failure.message();
         this.failure = failure;
     }
 
-    /** Returns the failure with its remedy, limit and details. Decide by these, and never by the message. */
+    /**
+     * Returns the failure with its remedy, limit and details. Decide by these, and never by the message. Java
+     * serialization keeps only the code and the message.
+     */
     public Failure failure() {
-        return failure;
+        return failure == null ? new Failure(code, reason) : failure;
     }
 
     /** Returns the error code. */
     public ErrorCode code() {
-        return failure.code();
+        return code;
     }
 
     /** The message without the code. */
     public String reason() {
-        return failure.message();
+        return reason;
     }
 }
