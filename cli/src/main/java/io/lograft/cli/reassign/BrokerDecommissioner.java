@@ -35,6 +35,7 @@ public final class BrokerDecommissioner {
     private static final int ROUNDS_MAX = 20;
 
     private static final int NOT_RETIRING_POLLS_MAX = 5;
+    private static final long DELETED_TOPICS_POLL_MS = 500;
 
     private final CliContext context;
     private final Admin admin;
@@ -120,7 +121,7 @@ public final class BrokerDecommissioner {
     }
 
     /** The controller also moves the logs of deleted topics that are not uploaded yet, which no list of topics shows. */
-    private void awaitDeletedTopics() throws InterruptedException {
+    void awaitDeletedTopics() throws InterruptedException {
         while (true) {
             List<String> names = Deadline.retryThroughOutage(
                             () -> admin.storage().status(""))
@@ -138,7 +139,7 @@ public final class BrokerDecommissioner {
                 context.err().println("waiting: " + blockedReason);
             }
             checkedStatus();
-            if (deadline.isExpired()) {
+            if (!deadline.sleep(DELETED_TOPICS_POLL_MS)) {
                 throw new CliFailure("REQUEST_TIMED_OUT", blockedReason);
             }
         }

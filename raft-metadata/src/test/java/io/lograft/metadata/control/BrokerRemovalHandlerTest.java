@@ -71,7 +71,7 @@ final class BrokerRemovalHandlerTest {
 
     @Test
     void onlyALiveBrokerIsUndrained() {
-        raise(Feature.LENT_VOTES.version());
+        raise(Feature.UNDRAIN.version());
         world.submit(new MetadataCommand.DrainBroker(world.ref(2)));
         world.submit(new MetadataCommand.DrainBroker(world.ref(3)));
         world.fence(3);

@@ -206,7 +206,7 @@ final class RandomCommandsTest {
             }
             return new MetadataCommand.FenceBrokers(brokers);
         } else if (kind < 45) {
-            if (kind == 44 && image.supports(Feature.BROKER_HEALTH)) {
+            if (kind == 44 && image.supports(Feature.UNDRAIN)) {
                 return new MetadataCommand.UndrainBroker(broker(random, image));
             }
             return new MetadataCommand.DrainBroker(broker(random, image), random.nextBoolean());

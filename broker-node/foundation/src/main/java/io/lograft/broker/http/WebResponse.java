@@ -27,12 +27,13 @@ public record WebResponse(int status, Map<String, String> headers, String body, 
 
     /** Returns an error response with the HTTP status that matches the code. */
     public static WebResponse refusal(ErrorCode code, String message) {
-        int status = switch (code) {
-            case UNAUTHENTICATED -> 401;
-            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> 403;
-            default -> code.isRetriable() ? 503 : 400;
-        };
-        return line(status, message);
+        if (code == ErrorCode.UNAUTHENTICATED) {
+            return line(401, message);
+        }
+        if (code.isDenial()) {
+            return line(403, message);
+        }
+        return line(code.isRetriable() ? 503 : 400, message);
     }
 
     public WebResponse with(String header, String value) {

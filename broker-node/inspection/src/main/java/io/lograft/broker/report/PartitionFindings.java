@@ -135,7 +135,7 @@ final class PartitionFindings {
         if (broker.filter(own -> own.offlineDirectories() > 0).isPresent()) {
             return new Finding(
                     replica + ", which cannot use one of its log directories",
-                    "see lograft broker log-dirs " + id + "; fix the disk, and restart the broker");
+                    "see lograft broker log-dirs --broker " + id + "; fix the disk, and restart the broker");
         }
         return missingRecords(id)
                 .map(records -> Finding.withoutAdvice(

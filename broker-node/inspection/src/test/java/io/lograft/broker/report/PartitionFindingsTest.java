@@ -18,6 +18,7 @@ class PartitionFindingsTest {
     private static final TopicDescription.Log LOG = new TopicDescription.Log(0, 900, 1_000, 80_000_000);
 
     private int fullDisks;
+    private int offlineDisks;
     private boolean isThirdFenced;
 
     private static Partition partition(int leader, List<Integer> isr) {
@@ -51,9 +52,9 @@ class PartitionFindingsTest {
                 .toList();
     }
 
-    private static ClusterDescription.Broker broker(int id, int fullDirectories) {
+    private ClusterDescription.Broker broker(int id, int fullDirectories) {
         return new ClusterDescription.Broker(
-                id, "host-" + id, 7400, false, 5, true, id == 1, 1, 1, false, 0, fullDirectories);
+                id, "host-" + id, 7400, false, 5, true, id == 1, 1, 1, false, offlineDisks, fullDirectories);
     }
 
     private static BrokerFencing fencing(int id, boolean isFenced) {
@@ -104,6 +105,15 @@ class PartitionFindingsTest {
         fullDisks = 1;
         assertThat(explained(partition(1, List.of(1, 2))))
                 .containsExactly("lacks its replica at broker 3, which has a full disk -> free space there");
+    }
+
+    @Test
+    void anOfflineDirectoryPointsToLogDirs() {
+        offlineDisks = 1;
+        assertThat(explained(partition(1, List.of(1, 2))))
+                .singleElement()
+                .asString()
+                .contains("see lograft broker log-dirs --broker 3;");
     }
 
     @Test

@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 /** Serves the gRPC {@code RestoreService}, which restores topics and clusters from remote storage. Thread-safe. */
 public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceImplBase {
 
-    private static final int CALLS_MAX = 32;
+    static final int CALLS_MAX = 32;
 
     private final TopicRestore topics;
     private final ClusterRestore cluster;
@@ -117,14 +117,20 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
                 List.of());
     }
 
-    private <R> void serve(StreamObserver<R> client, Supplier<CompletableFuture<R>> work) {
+    <R> void serve(StreamObserver<R> client, Supplier<CompletableFuture<R>> work) {
         if (!slots.tryAcquire()) {
             GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, CALLS_MAX + " restores are waiting at this broker");
             return;
         }
+        CompletableFuture<R> result;
+        try {
+            result = work.get();
+        } catch (RuntimeException e) {
+            result = CompletableFuture.failedFuture(e);
+        }
         GrpcUnaryResponder.respondLater(
                 client,
-                work.get().whenComplete((response, failure) -> slots.release()),
+                result.whenComplete((response, failure) -> slots.release()),
                 failure -> RestoreFailures.of(failure)
                         .map(RequestFailedException::refusal)
                         .orElseGet(() -> GrpcUnaryResponder.unexpected(failure)));

@@ -1,0 +1,21 @@
+package io.lograft.broker.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.model.ErrorCode;
+import org.junit.jupiter.api.Test;
+
+/** Tests the HTTP status of error responses. */
+final class WebResponseTest {
+    @Test
+    void everyAuthorizationFailureIsForbidden() {
+        assertThat(ErrorCode.values())
+                .filteredOn(code -> WebResponse.refusal(code, "denied").status() == 403)
+                .containsExactlyInAnyOrder(
+                        ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                        ErrorCode.GROUP_AUTHORIZATION_FAILED,
+                        ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+                        ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                        ErrorCode.SUBJECT_AUTHORIZATION_FAILED);
+    }
+}
