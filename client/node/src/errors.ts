@@ -1,7 +1,7 @@
 // Turns the failures of brokers and of gRPC into one error.
 
 import { type StatusObject, status } from "@grpc/grpc-js";
-import { readErrorInfo } from "./error-info";
+import { legacyLimit, readErrorInfo } from "./error-info";
 
 // A missing topic and a damaged batch are left out: waiting does not fix them.
 const RETRIABLE = new Set(
@@ -74,7 +74,8 @@ export function refusesProducer(error: LograftError): boolean {
 export function ofFailure(failure: { code: string | number; message: string } & FailureFields): LograftError {
   const advice = ADVICE.get(failure.remedy ?? "");
   const message = advice === undefined ? failure.message : (failure.reason || failure.message) + advice;
-  return new LograftError(String(failure.code).replace("ERROR_CODE_", ""), message, failure);
+  const code = String(failure.code).replace("ERROR_CODE_", "");
+  return new LograftError(code, message, { ...failure, limit: failure.limit || legacyLimit(code, failure.message) });
 }
 
 export function ofCall(ended: StatusObject, address: string): LograftError {

@@ -1,6 +1,6 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
-const { ofCall, refusesStream } = require("../dist/errors");
+const { ofCall, refusesProducer, refusesStream } = require("../dist/errors");
 const { statusTrailer } = require("./fakes");
 
 const errorOf = (details, trailer) => ofCall({ details, metadata: { get: () => [trailer] } }, "broker:7400");
@@ -16,7 +16,19 @@ test("the package words a remedy that it knows", () => {
 test("only the data prove that a stream wrote nothing", () => {
   assert.ok(refusesStream(errorOf("full", statusTrailer("BUSY", { limit: "publish-streams" }))));
   assert.ok(!refusesStream(errorOf("full", statusTrailer("BUSY", { limit: "publish-streams", may_be_written: "true" }))));
-  assert.ok(!refusesStream(errorOf("full (limit publish-streams)", statusTrailer("BUSY"))));
+  assert.ok(!refusesStream(errorOf("full", statusTrailer("BUSY"))));
+});
+
+test("the limit is decoded from the messages of 0.5.0", () => {
+  const full = "reuse producers instead of creating new ones (limit max.producer.states)";
+  const advice = "; all records of orders-0 from sequence 2 on have failed: send them again with another producer or stream";
+  const written = "full (limit publish-streams); records without an answer may have been written";
+
+  assert.ok(refusesProducer(errorOf(full, statusTrailer("BUSY"))));
+  assert.ok(refusesProducer(errorOf(full + advice, statusTrailer("BUSY"))));
+  assert.ok(refusesStream(errorOf("full (limit publish-streams)", statusTrailer("BUSY"))));
+  assert.ok(!refusesStream(errorOf(written, statusTrailer("BUSY"))));
+  assert.equal(errorOf(full, statusTrailer("INTERNAL")).limit, "");
 });
 
 test("a truncated trailer is ignored", () => {

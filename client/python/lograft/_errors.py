@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import grpc
 
-from ._error_info import read_error_info
+from ._error_info import legacy_limit, read_error_info
 from .v1 import common_pb2
 
 _PREFIX = "ERROR_CODE_"
@@ -92,4 +92,5 @@ def of_call(error: grpc.RpcError, address: str) -> LograftError:
 def _with_advice(code: str, failure: common_pb2.Failure) -> LograftError:
     advice = _ADVICE.get(failure.remedy)
     message = failure.message if advice is None else (failure.reason or failure.message) + advice
-    return LograftError(code, message, remedy=failure.remedy, limit=failure.limit, details=failure.details)
+    limit = failure.limit or legacy_limit(code, failure.message)
+    return LograftError(code, message, remedy=failure.remedy, limit=limit, details=failure.details)

@@ -3,7 +3,7 @@ import unittest
 from types import SimpleNamespace
 
 import grpc
-from lograft._errors import of_call, refuses_stream
+from lograft._errors import of_call, refuses_producer, refuses_stream
 
 
 def field(number, value):
@@ -33,7 +33,18 @@ class ErrorsTest(unittest.TestCase):
     def test_only_the_data_prove_that_a_stream_wrote_nothing(self):
         self.assertTrue(refuses_stream(error_of("full", status("BUSY", limit="publish-streams"))))
         self.assertFalse(refuses_stream(error_of("full", status("BUSY", limit="publish-streams", may_be_written="true"))))
-        self.assertFalse(refuses_stream(error_of("full (limit publish-streams)", status("BUSY"))))
+        self.assertFalse(refuses_stream(error_of("full", status("BUSY"))))
+
+    def test_the_limit_is_decoded_from_the_messages_of_0_5_0(self):
+        full = "reuse producers instead of creating new ones (limit max.producer.states)"
+        advice = "; all records of orders-0 from sequence 2 on have failed: send them again with another producer or stream"
+        written = "full (limit publish-streams); records without an answer may have been written"
+
+        self.assertTrue(refuses_producer(error_of(full, status("BUSY"))))
+        self.assertTrue(refuses_producer(error_of(full + advice, status("BUSY"))))
+        self.assertTrue(refuses_stream(error_of("full (limit publish-streams)", status("BUSY"))))
+        self.assertFalse(refuses_stream(error_of(written, status("BUSY"))))
+        self.assertEqual(error_of(full, status("INTERNAL")).limit, "")
 
     def test_a_truncated_trailer_is_ignored(self):
         whole = status("BUSY", limit="open-calls")

@@ -10,6 +10,7 @@ import io.lograft.proto.v1.ExplainAccessRequest;
 import io.lograft.proto.v1.ExplainAccessResponse;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.wire.AccessItems;
+import io.lograft.wire.LegacyBrokerMessages;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -120,13 +121,10 @@ public final class Access {
                 List.copyOf(response.getNearMissesList()));
     }
 
-    /**
-     * Returns whether the user is among {@code super.users}, and not blocked. A broker up to 0.5.0 does not report
-     * that, so there every user who may alter the cluster counts as one.
-     */
+    /** Returns whether the user is among {@code super.users}, and not blocked. */
     public boolean isSuperUser(String user) {
         ExplainAccessResponse response = explainAccess(user, Operation.ALTER, Resource.CLUSTER, "");
-        return response.hasSuperUser() ? response.getSuperUser() : response.getAllowed();
+        return LegacyBrokerMessages.isSuperUser(response);
     }
 
     private ExplainAccessResponse explainAccess(String user, Operation operation, Resource resource, String host) {

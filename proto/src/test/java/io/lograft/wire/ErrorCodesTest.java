@@ -104,12 +104,8 @@ final class ErrorCodesTest {
                 | `topic_id`, `denial` | a denial that hides the topic's name | the topic's id, and who may not do what |
                 | `address` | the Java SDK, if no broker could answer | the address that it tried last |
 
-                Brokers up to 0.5.0 do not send these data. While a newer client uses such a broker:
-
-                - It shows the broker's message unchanged.
-                - A Python or Node.js publisher that reaches a limit retries until its timeout. It may then report `OUTCOME_UNKNOWN` instead of `BUSY`.
-                - `lograft table run` reports `LOG_TRUNCATED` after an unclean election, and continues only when the leader is upgraded.
-                - The import of Kafka's users treats each user who may alter the cluster as a super user, and skips it.
+                Brokers up to 0.5.0 do not send these fields. From their messages, the Java SDK recovers `limit`, `may_be_written`, `diverging_offset`,
+                `expired_ago_ms` (in whole minutes), `topic_id` and `denial`. The packages for Python and Node.js recover `limit`.
 
                 ## Codes
 

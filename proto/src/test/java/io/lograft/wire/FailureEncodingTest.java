@@ -37,7 +37,7 @@ final class FailureEncodingTest {
 
     @Test
     void missingFieldsAndUnknownRemediesLeaveTheMessage() {
-        Failure plain = new Failure(ErrorCode.BUSY, "full (limit open-calls)");
+        Failure plain = new Failure(ErrorCode.BUSY, "full");
 
         assertThat(GrpcErrors.of(GrpcErrors.exception(plain)).details()).isEmpty();
         assertThat(GrpcErrors.of(GrpcErrors.exception(plain)).failure()).isEqualTo(plain);

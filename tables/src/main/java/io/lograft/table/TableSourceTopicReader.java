@@ -45,7 +45,7 @@ final class TableSourceTopicReader implements AutoCloseable {
 
     /** The first offset of a partition at which it differs from what was read. */
     record Divergence(int partition, long offset) {
-        /** Returns empty for any other failure, and if the broker is too old to send the offset. */
+        /** Returns empty for any other failure. */
         static Optional<Divergence> in(LograftException thrown) {
             Failure failure = thrown.failure();
             return failure.detail(Failure.PARTITION)

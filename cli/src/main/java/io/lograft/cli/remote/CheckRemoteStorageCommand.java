@@ -57,7 +57,7 @@ final class CheckRemoteStorageCommand extends ConnectedCommand {
         return time.map(taken -> Long.toString(taken.toMillis())).orElse("-");
     }
 
-    private static String summary(StorageCheck check) {
+    static String summary(StorageCheck check) {
         List<StorageCheck.Broker> failed = check.brokers().stream()
                 .filter(broker -> broker.failure().isPresent())
                 .toList();
@@ -65,9 +65,9 @@ final class CheckRemoteStorageCommand extends ConnectedCommand {
             return "no broker is live";
         }
         String first = "broker " + failed.getFirst().id();
-        String failure = failed.getFirst().failure().orElseThrow();
-        // A broker that reports no URL is silent or has no store, and both of these failures name the broker.
+        String message = failed.getFirst().failure().orElseThrow();
+        // Some messages already begin with the broker.
         return "the check failed at " + failed.size() + " of " + check.brokers().size() + " brokers: "
-                + (failed.getFirst().url().isEmpty() ? failure : first + ": " + failure);
+                + (message.startsWith(first + " ") ? message : first + ": " + message);
     }
 }

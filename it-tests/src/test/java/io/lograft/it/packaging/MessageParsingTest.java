@@ -33,8 +33,12 @@ final class MessageParsingTest {
             "\\b(message|getMessage)[()]*(\\.equals\\(| ===? )\"[^\"]* [^\"]*\"\\)",
             "\" (not )?in [\\w.]*" + MESSAGE));
 
-    /** The files that match, each with the text that it works on. None searches for Lograft's own wording. */
+    /** The files that match, each with the text that it works on. */
     private static final Map<String, String> ALLOWED = Map.ofEntries(
+            Map.entry("LegacyBrokerMessages.java", "brokers up to 0.5.0"),
+            Map.entry("_error_info.py", "brokers up to 0.5.0"),
+            Map.entry("error-info.ts", "brokers up to 0.5.0"),
+            Map.entry("CheckRemoteStorageCommand.java", "a prefix that it must not print twice"),
             Map.entry("GrpcInboundRequestLimiter.java", "characters that cannot be shown"),
             Map.entry("BrokerMain.java", "characters that cannot be shown"),
             Map.entry("BrokerProbe.java", "the operating system"),
