@@ -109,7 +109,7 @@ public final class TableCommitCore {
         if (stored.marksIn(origin).isPresent()) {
             return Optional.of(Adoption.OFFSETS);
         }
-        return Optional.of(Adoption.START).filter(start -> isSameCluster());
+        return isSameCluster() ? Optional.of(Adoption.START) : Optional.empty();
     }
 
     private boolean isSameCluster() {

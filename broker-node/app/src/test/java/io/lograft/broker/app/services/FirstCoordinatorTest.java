@@ -23,7 +23,7 @@ final class FirstCoordinatorTest {
             CoordinatorTopic first = new CoordinatorTopic(
                     kind,
                     cluster::image,
-                    cluster::submit,
+                    cluster,
                     new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
             cluster.fence(2);
             cluster.fence(3);

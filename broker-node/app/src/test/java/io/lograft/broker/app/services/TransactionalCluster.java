@@ -259,10 +259,7 @@ final class TransactionalCluster implements Clock {
 
     CoordinatorTopic topic(InternalTopic topic) {
         return new CoordinatorTopic(
-                topic,
-                metadata::image,
-                metadata::submit,
-                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+                topic, metadata::image, metadata, new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
     }
 
     TopicId createTopic(String name, int partitionCount) {

@@ -227,10 +227,6 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, BufferedMe
         };
     }
 
-    private static ProduceResult.Builder result(long correlationId, ErrorCode code, String message) {
-        return ProduceResult.newBuilder().setCorrelationId(correlationId).setFailure(ProtoFailures.of(code, message));
-    }
-
     private void completed(long correlationId, RequiredAcks acks, ProduceOutcome outcome, long appendTimeMs) {
         if (outcome instanceof ProduceOutcome.Acknowledged && acks == RequiredAcks.NONE) {
             ended();

@@ -303,7 +303,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         boolean hasWritten = false;
         while (!calls.isEmpty() && calls.peekFirst().isReady()) {
             KafkaRequestContext call = calls.peekFirst();
-            if (call.answer() != null) {
+            if (call.response() != null) {
                 hasWritten = true;
                 write(call);
             } else {

@@ -255,7 +255,7 @@ public final class KafkaRequestContext {
     }
 
     /** Returns the response, or null if the request gets none. */
-    public ApiMessage answer() {
+    public ApiMessage response() {
         return answer;
     }
 

@@ -46,7 +46,7 @@ final class KafkaRequestMetrics {
     void ended(KafkaRequestContext call) {
         RequestMeters.Kind kind = kind(call);
         kind.took(System.nanoTime() - call.arrivedNs());
-        short error = call.answer() == null ? 0 : ResponseErrorCodeFinder.first(call.answer());
+        short error = call.response() == null ? 0 : ResponseErrorCodeFinder.first(call.response());
         if (error != 0) {
             kind.failed(Errors.forCode(error).name());
         }

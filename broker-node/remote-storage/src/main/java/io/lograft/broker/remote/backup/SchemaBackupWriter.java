@@ -39,6 +39,8 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
     /** Null until it has caught up for this series. */
     private Confirmed<S> confirmed;
 
+    private volatile long overdueMs;
+
     /**
      * @param state empty until this broker has read a record of the registry
      * @param catchUp completes once the state has every change that was acknowledged before the call
@@ -61,7 +63,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
 
     /** For how long it has tried to save a change. */
     public long overdueMs() {
-        return context.tasks().lagMs(this);
+        return overdueMs;
     }
 
     @Override
@@ -107,6 +109,17 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
         return Schedule.everyTick(TICK_MS);
     }
 
+    /** A change is overdue until it is written. The task's lag would also count the deletion of old backups. */
+    @Override
+    public void observe(ClusterImage image) {
+        long catchUpMs = isConfirmed() ? 0 : context.tasks().lagMs(this);
+        overdueMs = series == null ? 0 : Math.max(series.overdueMs(), catchUpMs);
+    }
+
+    private boolean isConfirmed() {
+        return confirmed != null && state.get().equals(Optional.of(confirmed.state()));
+    }
+
     @Override
     public boolean isEnabled(ClusterImage image) {
         return state.get().isPresent() && RotatingBackupWriter.isAllowedIn(image);
@@ -125,7 +138,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
 
     @Override
     public CompletableFuture<RunResult> run(ClusterImage image) {
-        if (confirmed != null && state.get().equals(Optional.of(confirmed.state()))) {
+        if (isConfirmed()) {
             return offer(confirmed);
         }
         RotatingBackupWriter startedFor = series;
