@@ -3,7 +3,7 @@
 
 /** By path below /api/. */
 interface Answers {
-  "access": Visitor;
+  "access": CurrentUser;
   "acls": AclList;
   "add-voter": Done;
   "balance": BalancePage;
@@ -93,7 +93,7 @@ type Acl = {
   resource: string;
   host: string;
 };
-type AclList = Paged<Keyed<Acl>> & Rights;
+type AclList = Paged<Keyed<Acl>> & ChangePermission;
 type Advice = {
   what: string;
   next: string | null;
@@ -111,11 +111,24 @@ type BalanceJson = {
   brokers: BrokerFate[];
   moveCount: number;
   moves: ExplainedMove[];
-  holdups: StayingPartitions[];
+  holdups: BlockedPartitions[];
 };
 type BalancePage = {
   sentences: string[];
   status: BalanceJson | null;
+};
+type BlockedPartitions = {
+  brokerId: number;
+  obstacle: string;
+  text: string;
+  cure: string | null;
+  blocking: boolean;
+  partitionCount: number;
+  partitions: string[];
+};
+type BlockedRecordRow = HeldRecord & {
+  shownKey: string | null;
+  waitsFor: string;
 };
 type Broker = {
   brokerId: number;
@@ -146,7 +159,7 @@ type BrokerPage = Broker & {
   fate: BrokerFate | null;
   nextSteps: string[];
   denial: string | null;
-  own: OwnView | null;
+  own: LocalView | null;
   silence: string | null;
 };
 type BrokerProcess = {
@@ -163,6 +176,10 @@ type BrokerStore = {
   behindMs: number;
   failingSinceMs: number | null;
   lastFailure: StoreFailure | null;
+};
+type ChangePermission = {
+  denial: string | null;
+  isEnforced: boolean;
 };
 type Charts = {
   endMs: number;
@@ -213,6 +230,29 @@ type ClusterPage = {
   load: Load;
   silentBrokers: number[];
   brokers: Broker[];
+};
+type ConsoleRecordView = {
+  partition: number;
+  offset: number;
+  timestampMs: number;
+  key: Shown | null;
+  value: Shown | null;
+  headers: ShownHeader[];
+  headerCount: number;
+  death: DeadLetterDetails | null;
+};
+type CurrentUser = {
+  mayChange: boolean;
+  user: string;
+};
+type DeadLetterDetails = {
+  reason: string;
+  queue: string | null;
+  denial: string | null;
+  attempts: string | null;
+  topic: string | null;
+  partition: string | null;
+  offset: string | null;
 };
 type DecodedText = {
   format: string;
@@ -299,10 +339,6 @@ type HeldRecord = TopicPartition & {
   untilMs: number | null;
   reason: string | null;
 };
-type Holdup = HeldRecord & {
-  shownKey: string | null;
-  waitsFor: string;
-};
 type JoiningState = {
   brokerId: number;
   inSync: boolean;
@@ -340,6 +376,11 @@ type Load = {
   producedRecordsRate: number;
   producedBytesRate: number;
   fetchedBytesRate: number;
+};
+type LocalView = {
+  directories: Directory[];
+  settings: Setting[];
+  process: BrokerProcess | null;
 };
 type MirrorCopy = TopicPartition & {
   state: string;
@@ -393,11 +434,6 @@ type OpenTransaction = {
   producerId: string;
   firstOffset: number;
   ageMs: number;
-};
-type OwnView = {
-  directories: Directory[];
-  settings: Setting[];
-  process: BrokerProcess | null;
 };
 type Paged<R> = {
   total: number;
@@ -467,7 +503,7 @@ type QueueList = Paged<ListedQueue> & {
 type QueuePage = QueueSummary & Paged<QueuePartition> & {
   rules: string;
   findings: Advice[];
-  holdups: Holdup[];
+  holdups: BlockedRecordRow[];
   mayReadLetters: boolean;
   denials: QueueDenials;
 };
@@ -507,7 +543,7 @@ type QuotaLimit = {
   quota: string;
   value: number;
 };
-type QuotaList = Paged<Keyed<QuotaLimit>> & Rights;
+type QuotaList = Paged<Keyed<QuotaLimit>> & ChangePermission;
 type ReaderList = Paged<ReadingGroup>;
 type ReadingGroup = {
   group: string;
@@ -545,12 +581,8 @@ type Rewind = {
   topics: string[];
   rewindCommand: string;
 };
-type Rights = {
-  denial: string | null;
-  isEnforced: boolean;
-};
 type ScanStep = {
-  records: ShownRecord[];
+  records: ConsoleRecordView[];
   toward: string;
   origin: string;
   cursor: string;
@@ -604,28 +636,9 @@ type Shown = {
   sizeBytes: number;
   schema?: Schema;
 };
-type ShownDeath = {
-  reason: string;
-  queue: string | null;
-  denial: string | null;
-  attempts: string | null;
-  topic: string | null;
-  partition: string | null;
-  offset: string | null;
-};
 type ShownHeader = {
   key: Shown;
   value: Shown | null;
-};
-type ShownRecord = {
-  partition: number;
-  offset: number;
-  timestampMs: number;
-  key: Shown | null;
-  value: Shown | null;
-  headers: ShownHeader[];
-  headerCount: number;
-  death: ShownDeath | null;
 };
 type Sickness = {
   kind: string;
@@ -634,15 +647,6 @@ type Sickness = {
   description: string;
   sinceMs: number;
   next: string | null;
-};
-type StayingPartitions = {
-  brokerId: number;
-  obstacle: string;
-  text: string;
-  cure: string | null;
-  blocking: boolean;
-  partitionCount: number;
-  partitions: string[];
 };
 type StoragePage = Stores & Paged<StoredTopic> & {
   deletedTopics: DeletedTopic[];
@@ -737,11 +741,7 @@ type User = {
   ruleCount: number;
   blocked: boolean;
 };
-type UserList = Paged<User> & Rights;
-type Visitor = {
-  mayChange: boolean;
-  user: string;
-};
+type UserList = Paged<User> & ChangePermission;
 type Who = {
   user: string;
   clientId: string;

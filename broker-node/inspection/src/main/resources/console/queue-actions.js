@@ -81,7 +81,7 @@ const reset = (queue, { moves, offsets }) => ({
   },
 });
 
-/** @param {string} queue @param {Holdup} holdup @param {string | null} denial @returns {Action} */
+/** @param {string} queue @param {BlockedRecordRow} holdup @param {string | null} denial @returns {Action} */
 export const retryKey = (queue, { shownKey, keyBase64 }, denial) => ({
   label: "Retry now",
   title: `End the pause of key ${shownKey}`,
