@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
- * The benchmark's entry point. It runs the cases of a subject, or regenerates the manual's pages from saved results.
- * {@code bench/run --help} lists the arguments.
+ * The benchmark's entry point. It runs a named set of benchmark cases, or regenerates the manual's pages from saved
+ * results. {@code bench/run --help} lists the arguments.
  */
 public final class BenchMain {
     private static final Path HOME = Path.of(System.getProperty("lograft.home", "."));

@@ -34,7 +34,7 @@ public final class CommandOutputStream extends EscapingPrintStream {
                 new FirstFailure(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), isPipe()));
     }
 
-    /** True where another process reads the standard output of this one. */
+    /** Returns true if this process's standard output is a pipe. Always returns false on systems other than Linux. */
     public static boolean isPipe() {
         try {
             return Files.readSymbolicLink(STDOUT).toString().startsWith("pipe:");

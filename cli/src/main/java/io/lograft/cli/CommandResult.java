@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The result of a CLI command, independent of the output format. {@link OutputFormat} prints the text or the document,
- * and Kafka's tools print the document in Kafka's format.
+ * The result of a CLI command, independent of the output format. It has two forms: text for people, and a structured
+ * document. {@link OutputFormat} prints one of them, and the Kafka-compatible tools print the document in Kafka's
+ * format.
  *
  * @param document a record or a list of records, which {@link Json} writes
  * @param text prints the human-readable form

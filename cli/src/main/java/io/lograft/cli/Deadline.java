@@ -50,7 +50,7 @@ public final class Deadline {
         return new Deadline(OUTAGE_MAX).retrying(request, Deadline::isOutage);
     }
 
-    /** True for a failure that passes once the brokers and a controller can be reached again. */
+    /** Returns true if the failure is temporary, and ends once the brokers and a controller can be reached again. */
     public static boolean isOutage(LograftException failed) {
         return switch (failed.code()) {
             case UNAVAILABLE, REQUEST_TIMED_OUT, BUSY, CONTROLLER_UNAVAILABLE, OUTCOME_UNKNOWN -> true;

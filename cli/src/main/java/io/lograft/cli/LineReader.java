@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads lines as bytes, so that nothing is changed on the way. A line ends with LF or CR LF, or with the input. For one
- * thread.
+ * Reads the CLI's input lines as raw bytes, so that no character decoding alters them. A line ends with LF, CR LF or
+ * the end of the input. Not thread-safe.
  */
 public final class LineReader {
     public static final int LINE_BYTES_MAX = 8 << 20;

@@ -12,8 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Keeps Lograft's own processes in English, and the user's programs in the user's locale. The JDK has no error numbers,
- * so only the C library's text tells a refused connection from a timeout, and a full disk from a broken one.
+ * Keeps Lograft's own processes in English, and the programs that it starts for the user in the user's locale. English
+ * is needed because the JDK does not expose {@code errno}: Lograft must match the C library's error messages to tell a
+ * refused connection from a timeout, and a full disk from a broken one.
  */
 public final class ProcessLocale {
     /** The variables that {@code bin/jvm-options} has removed, as NAME=VALUE with spaces between them. */

@@ -8,8 +8,7 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
 /**
- * Shows the progress of a CLI command: a progress bar on a terminal, and otherwise an occasional line. For one thread
- * at a time.
+ * Shows the progress of a CLI command: a progress bar on a terminal, and otherwise an occasional line. Not thread-safe.
  */
 public final class ProgressPrinter implements AutoCloseable {
     private static final long RATE_LINE_NS = TimeUnit.SECONDS.toNanos(5);
@@ -67,7 +66,7 @@ public final class ProgressPrinter implements AutoCloseable {
         return new ProgressPrinter(task, total, err, new ProgressBarBuilder());
     }
 
-    /** True if it is time for {@link #showRecords}. Cheap enough to ask for each record. */
+    /** Returns whether it is time to call {@link #showRecords}. This check is cheap enough to make for each record. */
     public boolean isDue(long nowNs) {
         return nowNs - shownNs >= (bar == null ? RATE_LINE_NS : BAR_NS);
     }

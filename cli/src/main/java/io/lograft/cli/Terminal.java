@@ -17,7 +17,7 @@ public final class Terminal {
 
     private Terminal() {}
 
-    /** True if stderr, where progress is shown, is a terminal; false where the system does not say. */
+    /** Returns true if stderr, where progress is shown, is a terminal. Returns false if that cannot be determined. */
     public static boolean isStderrTerminal() {
         return isTerminal(STDERR);
     }
@@ -30,7 +30,7 @@ public final class Terminal {
         return isTerminal(STDIN);
     }
 
-    /** True if the user can be asked: both stdin and stdout are terminals. */
+    /** Returns true if the user can be prompted: both stdin and stdout are terminals. */
     public static boolean isInteractive() {
         return isTerminal(STDIN) && isTerminal(STDOUT);
     }

@@ -59,7 +59,7 @@ final class AssignedPartitions {
         return found;
     }
 
-    /** True if the application wants only records written from now on. */
+    /** Returns true if the application wants only records written from now on. */
     private boolean isFromNowOn() {
         return reset == LogStartOrEnd.LATEST;
     }

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Admin API that monitors and controls the cluster's automatic healing and balancing of replicas.
+ * Admin API that monitors and controls the cluster's automatic replica moves, which replace lost replicas, relieve full
+ * disks and balance brokers.
  *
  * <pre>{@code
  * BalanceAdmin balance = cluster.admin().balance();
@@ -25,8 +26,8 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>A command returns once it is stored, and the controller then carries it out. Commands may be repeated, and need
- * metadata version 6. A throttle limits the bytes per second that each leader sends to new replicas. With 0, the
- * brokers' {@code balance.copy.bytes.per.second} applies.
+ * metadata version 6. A throttle limits the bytes per second that each leader sends to new replicas. With a throttle of
+ * 0, the brokers' {@code balance.copy.bytes.per.second} applies.
  *
  * <p>Thread-safe and stateless; it need not be closed. All methods block, and throw {@link LograftException}.
  */

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of healing and balancing: which replicas the controller is moving and why, and which moves are blocked.
+ * The status of the controller's automatic replica moves, which repair ("heal") and balance the cluster: which replicas
+ * the controller is moving and why, and which moves are blocked.
  *
  * <pre>{@code
  * BalanceDescription status = cluster.admin().balance().status();
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param mode the controller's {@code balance.mode}: off, advise, heal or even
  * @param copyBytesPerSecond the controller's {@code balance.copy.bytes.per.second}
  * @param notes sentences about the whole cluster
- * @param brokers those that are down, in maintenance, retiring or being filled
+ * @param brokers the brokers that are down, in maintenance, retiring, or being filled with replicas
  * @param moveCount the total number of moves; {@code moves} has at most the first 1,000
  */
 public record BalanceDescription(

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Describes whether a broker is fenced or draining, and why.
+ * Describes whether a broker is fenced or draining (giving up its leaderships and leaving the ISRs), and why.
  *
  * <pre>{@code
  * admin.describeFencing().stream().filter(BrokerFencing::isFenced).forEach(b -> System.out.println(b.reason()));

@@ -1,8 +1,8 @@
 package io.lograft.client;
 
 /**
- * Accounts for a consumer's batches in its {@link ReadMemory}. A fully decoded batch stays in memory while records of
- * the current poll refer to it. Owned by: the consumer's thread.
+ * Charges an SDK consumer's fetched batches to its memory budget, {@link ReadMemory}. A fully decoded batch stays in
+ * memory while records of the current poll refer to it. Owned by: the consumer's thread.
  */
 final class ConsumerMemoryTracker {
     /** A poll ends once its records keep so much in memory. */

@@ -12,8 +12,9 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
- * A consumer's state for one assigned partition: the offset of the next record to return, and a generation. Each seek
- * increments the generation, so that chunks fetched before it can be discarded. Owned by: the consumer's thread.
+ * A consumer's state for one assigned partition: the offset of the next record to return, and a counter of seeks (the
+ * generation). Each seek increments the counter, so that data fetched before the seek can be discarded. Owned by: the
+ * consumer's thread.
  */
 final class ConsumerPartition {
     static final long UNKNOWN = -1;

@@ -102,7 +102,7 @@ final class ConsumerRebalanceHandler {
         return subscription != null;
     }
 
-    /** Null while the consumer is not subscribed. */
+    /** Returns the consumer's subscription, or null while it is not subscribed. */
     TopicSubscription subscription() {
         return subscription;
     }

@@ -43,7 +43,7 @@ public final class ConsumerRecord {
         return topicPartition;
     }
 
-    /** True if the broker gave the record its timestamp, false if its producer did. */
+    /** Returns true if the broker set the record's timestamp, and false if the producer did. */
     public boolean isLogAppendTime() {
         return batch.isLogAppendTime();
     }
@@ -68,7 +68,7 @@ public final class ConsumerRecord {
         return record.hasKey();
     }
 
-    /** False for a tombstone. */
+    /** Returns whether the record has a value. A tombstone has none. */
     public boolean hasValue() {
         return record.hasValue();
     }

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of lasting problems that keep a consumer from reading. They may be transient, so {@code poll} does not throw,
- * and would otherwise stay empty without explanation. Owned by: the consumer's thread.
+ * Warns when a problem has kept a consumer from reading for some time. Such a problem may still clear up, so
+ * {@code poll} does not throw; without the warning it would return no records and no explanation. Owned by: the
+ * consumer's thread.
  */
 final class ConsumerWarnings {
     /** The interval between checks while a poll waits. */

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An exactly-once consume-transform-produce loop. It reads topics in a group, and turns each record into any number of
- * output records. The output of each poll is committed in one transaction with the offsets of its input.
+ * An exactly-once consume-transform-produce loop, called a stage. It reads topics in a group, and turns each record
+ * into any number of output records. The output of each poll is committed in one transaction with the offsets of its
+ * input.
  *
  * <pre>{@code
  * try (ExactlyOnceStage stage = cluster.stage("billing", "billing-1")) {
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>After a rebalance, a timeout or an outage the stage aborts, rewinds and processes the records again. So the
- * function may see a record more than once, and only its result counts once. Run as many stages in a group as you like,
- * each with a transactional id of its own.
+ * function may see a record more than once, but its output is committed only once. Run as many stages in a group as you
+ * like, each with a transactional id of its own.
  *
  * <p>One thread runs it. {@link #close} may be called from any thread.
  */

@@ -10,11 +10,11 @@ import java.util.OptionalLong;
 /**
  * The options, state and copy progress of a mirror.
  *
- * @param options as it was created, without the features that act only once
+ * @param options the options with which the mirror was created, except those that act only once
  * @param state {@code running}, {@code paused} or {@code ended}
- * @param groupCount the groups whose offsets are copied
- * @param offsetsAge the time since the groups' offsets that are in effect here were read at the source; empty before
- *     the first copy
+ * @param groupCount the number of groups whose offsets are copied
+ * @param offsetsAge how long ago this cluster's copy of the group offsets was read from the source; empty before the
+ *     first copy
  * @param notes sentences about topics and groups that are not copied
  */
 public record MirrorDescription(
@@ -50,7 +50,7 @@ public record MirrorDescription(
                     : OptionalLong.empty();
         }
 
-        /** False once the partition is writable. */
+        /** Returns true until a promotion or failover has made the partition writable. */
         public boolean isMirrored() {
             return !state.equals("promoted") && !state.equals("failed-over");
         }

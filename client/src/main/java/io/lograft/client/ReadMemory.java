@@ -39,7 +39,10 @@ public interface ReadMemory {
         return configured;
     }
 
-    /** True while the client for whom the consumer reads takes no more records. Descriptions of the group show it. */
+    /**
+     * Returns true while the client on whose behalf the consumer reads accepts no more records. Descriptions of the
+     * consumer group show this state.
+     */
     default boolean isOutOfCredit() {
         return false;
     }

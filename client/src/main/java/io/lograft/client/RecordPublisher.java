@@ -12,8 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The {@code Flow.Publisher} of a consumer's records. It serves one subscriber on a dedicated thread. It polls only as
- * many records as were requested, so every committed record has been delivered. It handles rebalances even without
- * demand. Any thread may subscribe, request and cancel.
+ * many records as were requested, so an offset commit never covers a record that the subscriber has not received. It
+ * handles rebalances even without demand. Any thread may subscribe, request and cancel.
  */
 final class RecordPublisher implements Flow.Publisher<ConsumerRecord> {
     private static final Duration POLL = Duration.ofMillis(200);

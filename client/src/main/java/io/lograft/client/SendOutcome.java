@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the result of {@code Producer.send} to the application, through a future or a callback. The sending thread
- * first sets the counters and the timestamp.
+ * Delivers the result of {@code Producer.send} to the application, through a future or a callback. Before the record is
+ * sent, the sending thread supplies the record's timestamp and the producer's counters of acknowledged and failed
+ * records.
  */
 interface SendOutcome extends ProducedRecordCallback {
 

@@ -31,7 +31,7 @@ public record StorageCheck(List<Broker> brokers, List<Integer> downBrokers) {
             Optional<Duration> delete,
             Optional<String> failure) {}
 
-    /** True if at least one broker was checked, and none has failed. */
+    /** Returns true if at least one broker was checked, and none has failed. */
     public boolean hasPassed() {
         return !brokers.isEmpty()
                 && brokers.stream().allMatch(broker -> broker.failure().isEmpty());

@@ -85,7 +85,9 @@ public record StorageStatus(
      * @param isUploading false if uploads are turned off
      */
     public record Topic(String name, boolean isUploading, List<Partition> partitions) {
-        /** True if the objects are the backup of a compacted topic, which consumers do not read. */
+        /**
+         * Returns true if the topic is compacted and its remote objects are only a backup, which consumers do not read.
+         */
         public boolean isBackup() {
             return partitions.stream().anyMatch(partition -> partition.remote().isBackup());
         }

@@ -14,12 +14,12 @@ import java.util.Optional;
  *
  * <p>Immutable.
  *
- * @param objectCount of the objects that are intact
- * @param sizeBytes of the records in those objects
+ * @param objectCount the number of intact objects
+ * @param sizeBytes the size of the records in the intact objects
  * @param problems the first 1,000 of {@code problemCount}
  * @param leftovers unreferenced keys, which take space but affect no record
- * @param backupCount of the intact restore points and backups of metadata and schemas. They are checked only with all
- *     topics
+ * @param backupCount the number of intact restore points (saved group offsets), metadata backups and schema backups.
+ *     Backups are checked only when all topics are verified
  */
 public record StorageVerification(
         int partitionCount,

@@ -66,7 +66,7 @@ public record TopicDescription(
             Optional<Reassignment> reassignment,
             List<Replica> replicaStates) {
 
-        /** True where a replica is not in sync. Replicas that a reassignment is adding do not count yet. */
+        /** Returns true if a replica is out of sync. Replicas that a reassignment is adding do not count yet. */
         public boolean isUnderReplicated() {
             return isr.size()
                     < reassignment
@@ -130,14 +130,14 @@ public record TopicDescription(
     }
 
     /**
-     * What a partition has in remote storage.
+     * The offsets and size of a partition's records in remote storage.
      *
      * <pre>{@code
      * log.remote().ifPresent(remote -> System.out.println(log.highWatermark() - remote.end() + " records to upload"));
      * }</pre>
      *
-     * @param localStart offset of the oldest record on the leader's disk
-     * @param end offset after the last uploaded record
+     * @param localStart the offset of the oldest record on the leader's disk
+     * @param end the offset after the last uploaded record
      */
     public record Remote(long localStart, long end, long sizeBytes) {}
 

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param coordinator the id of the broker that coordinates it
  * @param started empty if no transaction is open or being completed
  * @param partitions of the open transaction, or those that still lack the marker of the last one; in order
- * @param groups the same for groups whose offsets it commits
+ * @param groups the groups whose offsets the open transaction commits, or that still lack the marker of the last one
  */
 public record TransactionDescription(
         String transactionalId,

@@ -96,8 +96,8 @@ public final class TransactionalProducer implements AutoCloseable {
     }
 
     /**
-     * Sends a record in the transaction. You need not look at the future: if the record fails, so does the commit. The
-     * commit also fails if a partitioner or an interceptor throws here.
+     * Sends a record in the transaction. You need not check the returned future: if the record fails, so does the
+     * commit. The commit also fails if a partitioner or an interceptor throws during this call.
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         enter();

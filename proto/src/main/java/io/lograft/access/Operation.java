@@ -29,12 +29,15 @@ public enum Operation {
         return Names.word(this);
     }
 
-    /** True where the other is this operation or a part of it. */
+    /** Returns true if {@code other} is this operation or a part of it. */
     public boolean includes(Operation other) {
         return this == ALL || this == other || (this == ALTER && other == ALTER_ACCESS);
     }
 
-    /** True where allowing this allows the other. Denying it denies only the operations that it includes. */
+    /**
+     * Returns true if an ACL that allows this operation also allows {@code other}. An ACL that denies this operation
+     * denies only the operations that it {@link #includes}.
+     */
     public boolean implies(Operation other) {
         return includes(other)
                 || switch (other) {

@@ -53,8 +53,8 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
     }
 
     /**
-     * True if a user's hashes have the form that {@link #ofEachMechanism} gives them, and so stand for one password.
-     * Kafka's tools store one hash at a time, with a longer salt.
+     * Returns true if a user's hashes have the form that {@link #ofEachMechanism} gives them, and so stand for one
+     * password. Kafka's tools store one hash at a time, with a longer salt.
      */
     public static boolean areOfOnePassword(List<StoredPassword> hashes) {
         return hashes.size() == Scram.values().length
@@ -79,7 +79,10 @@ public record StoredPassword(String user, Scram scram, int iterations, String sa
         return isClientKey(scram.hmac(scram.salted(password, bytes(salt), iterations), "Client Key"));
     }
 
-    /** True where the proof of a SCRAM exchange with these messages shows that the client knows the password. */
+    /**
+     * Returns true if the client's proof, for a SCRAM exchange with these messages, shows that the client knows the
+     * password.
+     */
     public boolean isProvedBy(byte[] proof, String messages) {
         byte[] clientKey = scram.hmac(bytes(storedKey), messages);
         if (proof.length != clientKey.length) {

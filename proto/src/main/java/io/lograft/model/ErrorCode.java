@@ -101,7 +101,7 @@ public enum ErrorCode {
     public enum Action {
         /** Nothing went wrong. */
         NONE,
-        /** The same request may succeed later. */
+        /** Send the request again unchanged; it may succeed later. */
         RETRY,
         /** Learn the newest metadata, then send the request again. */
         REFRESH,
@@ -126,7 +126,7 @@ public enum ErrorCode {
         return action;
     }
 
-    /** True where a client may send the request again, at once or after a refresh of its metadata. */
+    /** Returns true if a client may retry after this error, at once or after refreshing its metadata. */
     public boolean isRetriable() {
         return action == Action.RETRY || action == Action.REFRESH;
     }

@@ -1,6 +1,9 @@
 package io.lograft.model;
 
-/** The failed case of a sealed result, event or reply. Pass on the whole {@link #failure}, so that its data are kept. */
+/**
+ * The common type of the failure cases in {@code sealed} result, event and reply types. When forwarding an error, pass
+ * on the whole {@link #failure}, so that its details are kept.
+ */
 public interface FailedResult {
     Failure failure();
 

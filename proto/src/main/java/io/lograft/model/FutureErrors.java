@@ -3,7 +3,10 @@ package io.lograft.model;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Finds the exception with which a future failed. Futures wrap it or not, depending on how they are observed. */
+/**
+ * Unwraps the exception with which a future failed. Depending on how the future is observed, that exception may arrive
+ * wrapped in another one.
+ */
 public final class FutureErrors {
     private FutureErrors() {}
 

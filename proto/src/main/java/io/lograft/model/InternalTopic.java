@@ -5,17 +5,17 @@ import java.util.Optional;
 
 /**
  * The topics in which coordinators store their state, and what users may do with them.
- *
  * <table>
- *   <caption>Who may do what</caption>
- *   <tr><td>create</td><td>a broker, when a client first asks for a coordinator</td></tr>
- *   <tr><td>write</td><td>the topic's coordinators</td></tr>
- *   <tr><td>alter</td><td>users, except for the cleanup policy and the number of partitions</td></tr>
- *   <tr><td>delete</td><td>not possible</td></tr>
+ * <caption>Who may do what</caption>
+ * <tr><td>create</td><td>a broker, when a client first asks for a coordinator</td></tr>
+ * <tr><td>write</td><td>the topic's coordinators</td></tr>
+ * <tr><td>alter</td><td>users, except for the cleanup policy and the number of partitions</td></tr>
+ * <tr><td>delete</td><td>not possible</td></tr>
  * </table>
  *
- * <p>A name is reserved from a metadata version on. A topic that a user created under it before that version remains an
- * ordinary topic, so the name alone does not make a topic internal: see {@link #of}.
+ * <p>Each internal topic's name is reserved only since a certain metadata version. A topic that a user created with
+ * that name before that version remains an ordinary topic, so the name alone does not make a topic internal: see
+ * {@link #of}.
  */
 public enum InternalTopic {
     OFFSETS("__consumer_offsets", 1, "consumer groups", "group"),
@@ -51,17 +51,20 @@ public enum InternalTopic {
         return topicName;
     }
 
-    /** What the topic stores, in the plural, for messages. */
+    /** Returns a plural noun for what the topic stores, for use in messages. */
     public String contents() {
         return contents;
     }
 
-    /** What is assigned to a partition of the topic, in the singular, for messages. */
+    /** Returns a singular noun for the key by which the topic is partitioned, for use in messages. */
     public String keyName() {
         return keyName;
     }
 
-    /** True if brokers may create the topic in this metadata version, and users may not. */
+    /**
+     * Returns whether the topic's name is reserved in this metadata version, so that brokers may create it and users
+     * may not.
+     */
     public boolean isReservedIn(int metadataVersion) {
         return metadataVersion >= sinceMetadataVersion;
     }

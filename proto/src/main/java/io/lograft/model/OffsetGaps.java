@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * The offset ranges that a partition has skipped. After a restore or a failover, clients may still hold offsets of lost
- * records. So the partition continues far above them, and empty batches fill the gap.
+ * records. To avoid reusing those offsets for other records, the partition continues at a much higher offset, and empty
+ * batches fill the gap.
  *
  * @param bounds the first offset of each gap, followed by the offset after it; ascending
  */

@@ -1,9 +1,9 @@
 package io.lograft.model;
 
 /**
- * Builds and recognizes the internal names of sealed topics. A deleted topic stays sealed until its last records are in
- * remote storage. It keeps its replicas under a name that clients cannot create, read or write. Only a leader election
- * accepts that name.
+ * Builds and recognizes the internal names of sealed topics. A sealed topic has been deleted, but keeps its replicas
+ * until its last records are in remote storage. Meanwhile it has a name that clients cannot create, read or write. Only
+ * a leader election accepts that name.
  */
 public final class SealedNames {
     private static final String MARK = "~deleted~";

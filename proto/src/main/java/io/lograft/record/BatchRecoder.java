@@ -42,7 +42,7 @@ public final class BatchRecoder {
         return level;
     }
 
-    /** True for a batch that has another codec. */
+    /** Returns true if the batch's codec differs from the target codec. */
     public boolean changes(BatchHeader header) {
         return header.codecBits() != compression.bits();
     }

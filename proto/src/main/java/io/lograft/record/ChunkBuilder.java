@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Prepares batches from another cluster's partition for appending here, and groups them into chunks. Records, offsets,
- * timestamps and codecs are preserved. A log here must cover every offset, so empty batches fill the source's gaps and
- * replace batches that consumers do not see. Producer ids and transaction flags are removed, because the ids are not
- * valid here.
+ * Prepares batches from another cluster's partition for appending to a Lograft partition, and groups them into chunks.
+ * Records, offsets, timestamps and codecs are preserved. A Lograft log must cover every offset, so empty batches fill
+ * the source's gaps and replace batches that consumers do not see. Producer ids and transaction flags are removed,
+ * because the ids are not valid in the destination cluster.
  */
 public final class ChunkBuilder {
     /** Larger requests are no faster per byte. */

@@ -54,7 +54,7 @@ public enum Compression {
         return codec.levelDefault();
     }
 
-    /** True if the codec has this level. */
+    /** Returns whether the codec supports this compression level. */
     public boolean hasLevel(int level) {
         return level >= levelMin() && level <= levelMax();
     }

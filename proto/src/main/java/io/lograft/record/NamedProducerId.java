@@ -6,15 +6,16 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Derives a named producer's id from its name, and maps its sequences to batch header fields. Pure.
+ * Derives the producer id of a named producer, and maps its sequence numbers to batch header fields. Such a producer
+ * has a name chosen by the application, and avoids duplicates across its own restarts. Pure.
  *
  * <p>The id is the first 62 bits of the name's SHA-256, with bit 62 set. Ids from the metadata quorum count up from 0
  * in blocks, and never reach that range.
  *
  * <p>A sequence has 46 bits: the upper 15 are stored as the producer epoch, and the lower 31 as the base sequence.
- * Unlike ordinary sequences they never wrap, may have gaps, and no epoch fences another. All records of a batch share
- * one epoch. Its base sequence is the last record's minus the number of records before that, so with gaps it is above
- * the first record's.
+ * Unlike ordinary sequences, these never wrap and may have gaps, and no epoch fences another. All records of a batch
+ * share one epoch. A batch's base sequence is counted back from its last record as if there were no gaps, so with gaps
+ * it is above the first record's sequence.
  */
 public final class NamedProducerId {
     /** The maximum length of a name, in characters. */
@@ -64,7 +65,7 @@ public final class NamedProducerId {
         }
     }
 
-    /** True for the id of a named producer. */
+    /** Returns true if the producer id was derived from a name that the application chose. */
     public static boolean isNamed(long producerId) {
         return producerId >= MARKER;
     }

@@ -134,7 +134,7 @@ public final class RecordBatch {
                 new RecordLayoutScanner(header(), false, RecordCursor.DECOMPRESSED_BYTES_MAX).run(this, outlines));
     }
 
-    /** True if the checksum in the header is that of the bytes it covers. */
+    /** Returns true if the checksum in the header matches the batch's content. */
     public boolean verifyCrc() {
         return buffer.getInt(BatchHeader.CRC_POSITION) == crcOfContent();
     }

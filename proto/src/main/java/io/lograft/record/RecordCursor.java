@@ -78,7 +78,7 @@ public final class RecordCursor {
         return Optional.ofNullable(fault);
     }
 
-    /** Empty unless this cursor has decompressed the records. */
+    /** Returns the decompressed record bytes, or empty unless this cursor has decompressed them itself. */
     Optional<Decompressed> decompressed() {
         return decompressedBytes > 0 ? Optional.of(new Decompressed(bytes, end)) : Optional.empty();
     }

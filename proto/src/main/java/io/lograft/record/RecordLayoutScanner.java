@@ -97,7 +97,10 @@ final class RecordLayoutScanner {
         return minTimestampMs;
     }
 
-    /** Null if all records are in the buffer. */
+    /**
+     * Opens the batch's records for reading. Returns a stream of them, or null if all of them are already in
+     * {@code buffer}.
+     */
     private InputStream open(RecordBatch batch, Compression codec) throws IOException {
         Optional<Decompressed> plain = batch.decompressed(plainBytesMax);
         if (plain.isEmpty()) {

@@ -1,15 +1,17 @@
 package io.lograft.record;
 
 /**
- * Extra producer sequence information that accompanies a batch, because its header holds only one sequence and a count.
- * Pure.
+ * Extra producer sequence information that accompanies a batch, because the batch header holds only one sequence and a
+ * count. Pure.
  *
  * @param first the sequence of the first record; 0 if it is the header's base sequence
  * @param previous the sequence that the producer sent to the partition before this batch, 0 for none
- * @param isOldestPending an ordinary producer is resending from this batch, so no earlier one is pending
+ * @param isOldestPending whether an ordinary idempotent producer is resending from this batch, so that no earlier batch
+ *     is unacknowledged
  * @param idOfName the producer id that the client sent, if the broker has replaced it by
  *     {@link NamedProducerId#ofUser}; else 0
- * @param hasEpochPerTransaction each transaction of the producer has an epoch of its own, and so begins at sequence 0
+ * @param hasEpochPerTransaction whether each transaction of the producer has an epoch of its own, and so begins at
+ *     sequence 0
  */
 public record SentSequences(
         long first, long previous, boolean isOldestPending, long idOfName, boolean hasEpochPerTransaction) {

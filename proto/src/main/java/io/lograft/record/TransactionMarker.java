@@ -5,10 +5,11 @@ import java.util.Optional;
 
 /**
  * A commit or abort marker, which ends a producer's transaction in one partition. It is stored as Kafka's control batch
- * of one record, with the outcome in the key and the number in the value.
+ * of one record, with the outcome in the key and the transaction's serial number in the value.
  *
- * @param producerEpoch an epoch above the producer's fences the batches of the lower ones
- * @param number counts the transactions of a transactional id; stored where Kafka has the coordinator's epoch
+ * @param producerEpoch if it is above the producer's current epoch, batches with lower epochs are fenced
+ * @param number the serial number of the transaction within its transactional id; stored where Kafka has the
+ *     coordinator's epoch
  */
 public record TransactionMarker(long producerId, short producerEpoch, Outcome outcome, int number) {
     private static final short VERSION = 0;

@@ -9,8 +9,8 @@ import io.lograft.model.ErrorCode;
 import java.util.function.Supplier;
 
 /**
- * Refuses a call whose {@link CallTarget} is another broker, before any of its requests is read. The code is {@code
- * UNAVAILABLE}, as for an address at which nothing listens. Safe for use by several threads.
+ * Rejects a gRPC call that was meant for another broker, according to its {@link CallTarget}, before any of its
+ * requests is read. The status is {@code UNAVAILABLE}, as if nothing listened at the address. Thread-safe.
  */
 public final class CallTargetCheck implements ServerInterceptor {
     private final String brokerId;

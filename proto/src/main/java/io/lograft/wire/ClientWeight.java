@@ -1,8 +1,8 @@
 package io.lograft.wire;
 
 /**
- * Combines a client's request rate and byte rate into one load score. Brokers use it to keep their busiest clients, and
- * the SDK to sort them.
+ * Combines a client's request rate and byte rate into one load score. Brokers use it to choose the busiest clients for
+ * their statistics, and the SDK to sort them.
  */
 public final class ClientWeight {
     /** A flood of small requests must rank high too. */

@@ -222,7 +222,7 @@ public final class GrpcErrors {
         return Optional.empty();
     }
 
-    /** Null for a code of a newer version. */
+    /** Returns the error code with this reason string, or null if it is unknown, such as a code of a newer version. */
     private static ErrorCode codeOf(String reason) {
         for (ErrorCode code : ErrorCode.values()) {
             if (ErrorCodes.reason(code).equals(reason)) {

@@ -22,7 +22,10 @@ final class KafkaOracle {
         return build(sample, (byte) 2);
     }
 
-    /** The same records in the format {@code magic}; formats 0 and 1 leave out what they have no place for. */
+    /**
+     * Builds the sample's records with Kafka's library, in format version {@code magic}. Formats 0 and 1 omit the
+     * fields that they do not support.
+     */
     static byte[] build(SampleBatch sample, byte magic) {
         BatchOptions options = sample.options();
         boolean createTime = options.logAppendTimeMs() == BatchOptions.CREATE_TIME;

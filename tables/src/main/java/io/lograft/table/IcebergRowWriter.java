@@ -25,8 +25,8 @@ import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.DateTimeUtil;
 
 /**
- * Decodes the records of one Iceberg commit into rows, writes them to Parquet files, and adds the columns that they
- * need. A row is complete before it is written.
+ * Decodes the records of one Iceberg commit into rows, writes the rows to Parquet files, and adds any columns that the
+ * table lacks. Each row is fully decoded before it is written.
  */
 final class IcebergRowWriter {
     /** Each column costs memory in every open file. */

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
 
-/** Prints the progress of the Iceberg tables' initial backfill. Owned by: the command's thread. */
+/**
+ * Prints the progress of the initial copy (backfill) of topics' existing records into Iceberg tables. Owned by: the CLI
+ * command's thread.
+ */
 final class TableBackfillProgress implements AutoCloseable {
     private static final Duration LINE_INTERVAL = Duration.ofSeconds(5);
 

@@ -5,7 +5,10 @@ import io.lograft.table.commit.TableSourceTopicState;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The offsets that an Iceberg table's backfill must reach: each partition's end when the worker first saw it. Pure. */
+/**
+ * The offsets that the initial copy (backfill) of a topic into an Iceberg table must reach: each partition's end offset
+ * when the table's writer first saw that partition. Pure.
+ */
 final class TableBackfillTarget {
     private final Map<Integer, Long> ends = new HashMap<>();
     private TableSourceTopicState topic;

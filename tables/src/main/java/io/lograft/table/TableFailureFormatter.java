@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.exceptions.RESTException;
 
-/** Formats a table worker's exception as one line with its root cause, which the libraries wrap in several layers. */
+/**
+ * Formats an exception from writing a topic to an Iceberg table as one line. The line has the root cause, which the
+ * libraries wrap in several layers.
+ */
 final class TableFailureFormatter {
     private static final int CAUSES_MAX = 10;
 

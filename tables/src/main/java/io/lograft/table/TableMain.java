@@ -2,7 +2,10 @@ package io.lograft.table;
 
 import io.lograft.cli.Main;
 
-/** The CLI's entry point with the Iceberg table worker included. The launchers use it for {@code table run}. */
+/**
+ * The main class of the CLI with the worker that writes topics to Iceberg tables included. The launch scripts use this
+ * class for {@code table run}.
+ */
 public final class TableMain {
     private TableMain() {}
 

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /**
  * Buffers the records of one Iceberg commit, grouped by day. An open Parquet file takes megabytes, and timestamps may
- * span any number of days. So the records wait here, and are written one day at a time.
+ * span any number of days. To avoid an open file for every day, the records wait here, and are written one day at a
+ * time.
  */
 final class TableRecordBuffer {
     private static final long DAY_MS = 86_400_000;

@@ -5,9 +5,11 @@ import io.lograft.table.commit.TableSourceOffset;
 import java.util.Map;
 
 /**
- * The status and committed offsets that an Iceberg table's task reports to its worker.
+ * The status and committed offsets of one Iceberg table, which the task that writes the table reports to its worker
+ * process.
  *
- * @param marks the table's offsets; empty if they are unknown, or belong to another topic
+ * @param marks the table's position in each source partition; empty if the positions are unknown, or belong to another
+ *     topic
  */
 record TableReport(IcebergTableStatus note, Map<Integer, TableSourceOffset> marks) {
     TableReport in(IcebergTableStatus.State state, String reason) {

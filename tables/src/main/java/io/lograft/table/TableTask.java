@@ -105,7 +105,7 @@ final class TableTask implements Runnable {
         return backlogLeft;
     }
 
-    /** True once the table has had all records that were committed when the task began. */
+    /** Returns true once the table has received all records that were committed when this task began. */
     boolean isAtEnd() {
         return isAtEnd;
     }

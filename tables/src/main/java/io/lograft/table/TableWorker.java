@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The main loop of {@code lograft table run}, which writes topics to Iceberg tables. It runs a task for each topic that
- * the group assigns to this worker, and publishes their status. Owned by: the command's thread.
+ * The main loop of {@code lograft table run}, which writes topics to Iceberg tables. The workers divide the topics
+ * through a consumer group. This worker runs a task for each topic assigned to it, and publishes each task's status.
+ * Owned by: the command's thread.
  */
 final class TableWorker {
     private static final Duration TURN = Duration.ofMillis(100);

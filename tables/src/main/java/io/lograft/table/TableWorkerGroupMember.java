@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A table worker's membership in the consumer group that distributes topics among workers. It reads no records. It
- * commits copies of the tables' positions so that the group shows their lag, but never resumes from them. Owned by: the
- * command's thread.
+ * The consumer group membership through which the workers that write Iceberg tables divide topics among themselves. The
+ * member reads no records. It commits each table's read position as the group's offset, only so that the group shows
+ * the lag: workers never resume from these offsets. Owned by: the thread of the CLI command that runs the worker.
  */
 final class TableWorkerGroupMember implements AutoCloseable {
     /** How long the topics of a killed worker stay unwritten. */

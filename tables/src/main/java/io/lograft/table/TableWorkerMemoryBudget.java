@@ -3,7 +3,10 @@ package io.lograft.table;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Divides a worker's heap among its Iceberg tables, so that no backlog can exhaust it. Thread-safe. */
+/**
+ * Divides the heap of a table worker, the process that writes topics to Iceberg tables, among its tables, so that no
+ * backlog can exhaust the heap. Thread-safe.
+ */
 final class TableWorkerMemoryBudget {
     private static final long ROUND_BYTES_MAX = 256 << 20;
 

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Assigns all partitions of a topic to one table worker, because an Iceberg table has one writer. A topic moves only to
- * balance the workers' topic counts. Pure.
+ * Assigns topics to the workers that write them to Iceberg tables. All partitions of a topic go to one worker, because
+ * a table has one writer. A topic moves only to balance the workers' topic counts. Pure.
  */
 final class WholeTopicAssignor implements Assignor {
     @Override

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * The benchmark cases that run an external program to measure: the Python and Node.js clients, compaction, the web
- * console and a profiler.
+ * The benchmark cases whose measurement is done by an external program. They cover the Python and Node.js clients,
+ * compaction, the web console and profiling.
  */
 final class ExternalToolBenchmarks {
     private static final String PROFILER = "tools.profiler:async-profiler:4.6";

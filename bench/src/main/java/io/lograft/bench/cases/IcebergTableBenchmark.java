@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
- * The benchmark case in which {@code lograft table run} writes a backlog to an Iceberg table, with its default heap.
+ * The benchmark case in which {@code lograft table run}, with its default heap size, writes a topic's existing records
+ * to an Iceberg table.
  */
 final class IcebergTableBenchmark {
     private static final Pattern HEAP_AFTER_COLLECTION = Pattern.compile("->(\\d+)M");

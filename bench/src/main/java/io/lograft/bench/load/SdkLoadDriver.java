@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * Drives benchmark load through Lograft's Java SDK. As with Kafka's client, a producer's partitions linger together,
- * and consumers copy each value.
+ * Drives benchmark load through Lograft's Java SDK. To match Kafka's client, a producer's linger time applies to its
+ * partitions together, and consumers copy each value.
  */
 public final class SdkLoadDriver implements LoadDriver {
     private static final ConsumerOptions FROM_START =

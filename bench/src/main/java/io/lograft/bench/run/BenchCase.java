@@ -4,10 +4,10 @@ import io.lograft.bench.cluster.BenchClusterSpec;
 import java.util.List;
 
 /**
- * One benchmark scenario, which is measured in several rounds for each system in turn.
+ * One benchmark scenario. It is measured in several rounds, on each of the compared systems in turn.
  *
- * @param seconds its share of the default run's time budget
- * @param after the cases that a system must have kept up with to take part in this one
+ * @param seconds this case's share of the default run's time budget
+ * @param after the earlier cases whose load a system must have sustained to take part in this case
  */
 public record BenchCase(
         String name,

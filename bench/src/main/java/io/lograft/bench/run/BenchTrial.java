@@ -24,8 +24,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One round of a benchmark case for one system. It provides the brokers, client and topics, and collects the
- * measurements.
+ * One round of a benchmark case against either Kafka or Lograft. It provides the brokers, client and topics, and
+ * collects the measurements.
  */
 public final class BenchTrial {
     private static final AtomicInteger NAMES = new AtomicInteger();

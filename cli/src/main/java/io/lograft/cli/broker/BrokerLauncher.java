@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Starts a broker as a separate process. It uses this JVM's java binary and class path, so no shell is needed, and a
- * new session, so the broker outlives the terminal.
+ * Starts a broker as a separate process. It uses this JVM's java binary and class path, so no shell is needed. The
+ * process runs in a new operating system session, so it outlives the terminal.
  */
 public final class BrokerLauncher {
     /** System property with the JVM flags of a broker, a line each. */

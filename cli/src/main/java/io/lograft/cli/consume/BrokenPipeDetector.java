@@ -40,7 +40,7 @@ final class BrokenPipeDetector implements AutoCloseable {
         }
     }
 
-    /** True once the output has no reader. */
+    /** Returns true if the process that read standard output has gone. */
     boolean isReaderGone() {
         return gone.getCount() == 0;
     }

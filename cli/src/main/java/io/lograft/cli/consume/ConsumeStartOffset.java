@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Where {@code consume} begins in each partition. */
+/** The offset at which the CLI's {@code consume} command starts reading each partition. */
 sealed interface ConsumeStartOffset {
     /** At the oldest record. */
     ConsumeStartOffset BEGINNING = new Beginning();

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options of {@code consume} that choose a schema registry. */
+/**
+ * The options of the {@code consume} command that turn on decoding of keys and values by their schemas, and choose the
+ * schema registry.
+ */
 final class DecodeOptions {
     private static final int PAYLOAD_BYTES_MAX = 16 << 20;
 

@@ -100,7 +100,7 @@ final class RecordPrinter implements AutoCloseable {
         }
     }
 
-    /** False if the last printed records reached no reader. */
+    /** Returns false if the output's reader is gone, so that the last printed records were not read. */
     boolean hasReader() {
         return hasReader && !pipeDetector.isReaderGone();
     }

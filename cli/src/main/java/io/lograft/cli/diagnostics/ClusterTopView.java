@@ -16,9 +16,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One screen of {@code cluster top}. Pure.
+ * One screen of {@code cluster top}, which shows the busiest topics, clients and groups. Pure.
  *
- * @param warnings what is missing from it
+ * @param warnings messages about data that is missing from the screen
  */
 record ClusterTopView(
         Instant time,

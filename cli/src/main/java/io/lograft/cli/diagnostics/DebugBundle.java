@@ -14,7 +14,10 @@ import java.util.TreeSet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** The files of a debug bundle, with a list of what is missing from it. For one thread. */
+/**
+ * Holds the diagnostic files that the CLI collects for troubleshooting, and lists what could not be collected. Not
+ * thread-safe.
+ */
 final class DebugBundle {
     private final Map<String, String> files = new TreeMap<>();
     private final SortedSet<Integer> brokers = new TreeSet<>();

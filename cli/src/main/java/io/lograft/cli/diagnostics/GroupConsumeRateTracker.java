@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Estimates how fast consumer groups read from samples of their committed offsets, for {@code cluster top}. Not
+ * Estimates each consumer group's read rate for {@code cluster top}, by sampling its committed offsets. Not
  * thread-safe.
  */
 final class GroupConsumeRateTracker {

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * Checks whether stopping a broker now would leave partitions offline, below min ISR or dependent on a sick broker, or
- * the quorum without a majority. Pure.
+ * Checks whether a broker can be stopped safely now. A stop is unsafe if it leaves a partition offline, below min ISR
+ * or dependent on a broker whose disk or event loop hangs, or if it leaves the metadata quorum without a majority.
+ * Pure.
  */
 final class BrokerStopSafetyChecker {
     private BrokerStopSafetyChecker() {}

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Collects statistics for one time window of {@code perf failover}: the outcomes of the records due in it, and how long
- * each partition acknowledged nothing. Callers pass all times, from one monotonic clock. Thread-safe.
+ * Collects statistics for one time window of the {@code perf failover} load test: the outcomes of the records scheduled
+ * for that window, and how long each partition acknowledged nothing. Callers pass all times, from one monotonic clock.
+ * Thread-safe.
  */
 final class FailoverStatsWindow {
     private static final double NANOS_PER_MS = 1e6;
@@ -85,12 +86,12 @@ final class FailoverStatsWindow {
         }
     }
 
-    /** True once every partition has acknowledged a record that was due at this time or later. */
+    /** Returns true if every partition has acknowledged a record that was due to be sent at the given time or later. */
     synchronized boolean isWritableSince(long sinceNs) {
         return Arrays.stream(newestDueNs).allMatch(dueNs -> dueNs >= sinceNs);
     }
 
-    /** True once every record of the window has an outcome. */
+    /** Returns true if every record of this time window has been acknowledged or has failed. */
     synchronized boolean isDecided() {
         return acks.acknowledgedCount() + acks.failedCount() == sent;
     }

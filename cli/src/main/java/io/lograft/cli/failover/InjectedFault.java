@@ -2,7 +2,9 @@ package io.lograft.cli.failover;
 
 import java.io.IOException;
 
-/** A fault that {@code perf failover} injects into a cluster and then undoes. Used once, by one thread. */
+/**
+ * A fault that {@code perf failover} injects into a cluster and then undoes. Each instance is used once, by one thread.
+ */
 interface InjectedFault {
     /** The target, for the report: a broker's id, or a word. */
     String victim();
@@ -10,7 +12,7 @@ interface InjectedFault {
     /** Applies the fault; an orderly one returns when it is over. */
     void inject() throws IOException, InterruptedException;
 
-    /** True where {@link #heal} has something to do. */
+    /** Returns true if the fault has effects that {@link #heal} must undo. */
     boolean needsHealing();
 
     /** Undoes the fault, and returns once the stopped broker runs again. */

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Kills, pauses, stops or restarts brokers of a {@code local start} cluster, for {@code perf failover}. Healing starts
- * or resumes the process.
+ * Kills, pauses, stops or restarts brokers of a {@code local start} cluster, for {@code perf failover}. Undoing the
+ * fault restarts or resumes the broker's process.
  */
 final class LocalClusterFault implements InjectedFault {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

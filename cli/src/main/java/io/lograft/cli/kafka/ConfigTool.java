@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Implements {@code kafka-configs.sh}, by translating its command line into a command or admin calls. Pure. */
+/**
+ * Implements {@code kafka-configs.sh}, by translating its command line into a Lograft CLI command or admin calls. Pure.
+ */
 final class ConfigTool {
     private static final KafkaToolOptionParser CONFIGS = new KafkaToolOptionParser("kafka-configs.sh")
             .flags("alter", "describe", "all", "entity-default")

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Prints the results of our group commands as {@code kafka-consumer-groups.sh} does. Names are escaped, so that none can forge a row. Pure. */
+/**
+ * Prints the results of the {@code lograft group} commands as {@code kafka-consumer-groups.sh} does. Names are escaped,
+ * so that a crafted name cannot fake a row of output. Pure.
+ */
 final class ConsumerGroupsToolFormatter {
     static final int WIDTH_MIN = 15;
 

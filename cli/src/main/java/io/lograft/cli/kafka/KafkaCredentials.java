@@ -13,7 +13,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
  * Turns the security settings of a Kafka client into the SDK's credentials. Kafka's own classes read the key stores and
- * the JAAS line, so a file means here what it means there.
+ * the JAAS line, so a client properties file means the same to Lograft's CLI as to Kafka's tools.
  */
 final class KafkaCredentials {
     private KafkaCredentials() {}

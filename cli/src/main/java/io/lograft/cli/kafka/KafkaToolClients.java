@@ -165,7 +165,10 @@ final class KafkaToolClients implements AutoCloseable {
         return port(Utils.getHost(address), Utils.getPort(address));
     }
 
-    /** False if only gRPC works: the cluster has no such listener, or these credentials do not open it. */
+    /**
+     * Returns whether Kafka's protocol can be used. If the cluster has no Kafka listener, or the credentials do not
+     * work there, only gRPC can.
+     */
     boolean hasKafkaPort() {
         try {
             return search();

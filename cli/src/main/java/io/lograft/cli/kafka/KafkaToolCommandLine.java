@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param options the values of each option, in order; a flag has one empty value for each occurrence
  * @param positionals the arguments that belong to no option
  * @param settings the Kafka client settings, from a file and from options
- * @param notes messages for the user; a translation adds its own
+ * @param notes messages for the user; more are added when the command line is translated to a Lograft command
  */
 record KafkaToolCommandLine(
         String tool,

@@ -3,8 +3,8 @@ package io.lograft.cli.kafka;
 import java.util.List;
 
 /**
- * Lists topics and groups, and reads files, for the otherwise pure code that translates a Kafka tool's command line.
- * The tools accept name patterns and files of partitions.
+ * Does the I/O that is needed to translate the command line of a Kafka tool into Lograft's commands. It lists topics
+ * and groups to expand name patterns, and reads files of partitions. The rest of the translation is pure.
  */
 interface KafkaToolLookups {
     /** Names of all topics there are. */

@@ -38,8 +38,8 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Opens SASL-authenticated sockets to Kafka listeners, because Kafka's client does not expose its own. Kafka's classes
- * still read the settings and renew the tickets. Thread-safe.
+ * Opens SASL-authenticated sockets to Kafka listeners, because Kafka's client does not expose its sockets. Kafka's
+ * classes are still used to read the SASL settings and to renew Kerberos tickets. Thread-safe.
  */
 final class SaslDialer implements AutoCloseable {
     private static final int TIMEOUT_MS = 15_000;

@@ -16,8 +16,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 
 /**
- * {@code kafka-console-share-consumer.sh}. It uses Kafka's client, so that a group which it creates has Kafka's defaults.
- * A record is acknowledged only after it was written out.
+ * Implements {@code kafka-console-share-consumer.sh}. It uses Kafka's client, so that a group which it creates has
+ * Kafka's defaults. A record is acknowledged only after it was printed.
  */
 record ShareConsumerTool(
         String topic, String group, AcknowledgeType acknowledgeType, ConsoleConsumerFormatter format, Limits limits)

@@ -9,9 +9,9 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Triggers auto-creation of a missing topic for the Kafka-compatible tools, with a Metadata request as Kafka's clients
- * send it. {@code auto.create.topics.enable} and the ACLs decide. If the topic is not created, the following command
- * reports it as missing.
+ * Triggers auto-creation of a missing topic before a Kafka-compatible CLI tool uses it, by sending a Metadata request
+ * as Kafka's clients do. The broker creates the topic only if {@code auto.create.topics.enable} and the ACLs allow it.
+ * Otherwise the tool later reports the topic as missing.
  */
 record TopicAutoCreator(String name) implements TranslatedKafkaCommand.Work {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

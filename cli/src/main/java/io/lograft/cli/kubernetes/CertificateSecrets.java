@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Keeps the certificates of one cluster in secrets, and issues only those that are missing or outdated.
+ * Keeps the TLS certificates of one cluster in Kubernetes secrets, and issues only the certificates that are missing or
+ * outdated.
  *
  * <ul>
  *   <li>{@code NAME-ca} has ca.crt and ca.key. No pod mounts it.
  *   <li>{@code NAME-brokers} has ca.crt, broker-ID.crt and broker-ID.key. It is one secret, because all pods of a
- *       StatefulSet mount the same ones.
- *   <li>{@code NAME-user-USER} has the files of a user's directory.
+ *       StatefulSet mount the same secrets.
+ *   <li>{@code NAME-user-USER} has the credential files of one user.
  * </ul>
  */
 final class CertificateSecrets {

@@ -80,7 +80,7 @@ final class KubernetesApi implements KubernetesSecretStore {
                 .orElse(0);
     }
 
-    /** True if a StatefulSet has the pods that it is meant to have, and all are up to date and ready. */
+    /** Returns whether a StatefulSet has its desired number of pods, all up to date and ready. */
     boolean isRolledOut(String statefulSet) throws IOException {
         JsonObject found = statefulSet(statefulSet)
                 .orElseThrow(() -> new IOException("Kubernetes has no StatefulSet " + statefulSet));
@@ -148,7 +148,7 @@ final class KubernetesApi implements KubernetesSecretStore {
         return "/api/v1/namespaces/" + namespace + "/" + path;
     }
 
-    /** Empty if the object does not exist. */
+    /** Sends a request to the Kubernetes API server. Returns the response, or empty if the object does not exist. */
     private Optional<JsonObject> call(String method, String path, Optional<JsonObject> body) throws IOException {
         HttpsURLConnection connection =
                 (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);

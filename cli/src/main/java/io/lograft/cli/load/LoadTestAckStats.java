@@ -4,8 +4,9 @@ import io.lograft.client.LograftException;
 import org.HdrHistogram.Histogram;
 
 /**
- * Counts a load test's acknowledged and failed records, and keeps a latency histogram. One thread at a time may count.
- * Any thread may read the two counts, and the rest once the last record has its outcome.
+ * Counts a load test's acknowledged and failed records, and keeps a latency histogram. One thread at a time may record
+ * results. Any thread may read the two counts at any time, and the other statistics once every record is acknowledged
+ * or has failed.
  */
 public final class LoadTestAckStats {
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -38,7 +39,7 @@ public final class LoadTestAckStats {
         return failedCount;
     }
 
-    /** Null if none failed. */
+    /** Returns the first failure of a record, or null if no record has failed. */
     public LograftException firstFailure() {
         return firstFailure;
     }

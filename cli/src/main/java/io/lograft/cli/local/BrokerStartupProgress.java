@@ -17,10 +17,10 @@ public final class BrokerStartupProgress {
     private Duration countedCpu = Duration.ZERO;
 
     /**
-     * True if the broker has made progress since this last returned true.
+     * Returns true if the starting broker has made progress since this method last returned true.
      *
-     * @param state from {@link ReadyProbe#state}
-     * @param cpu all CPU time of its process so far
+     * @param state the broker's readiness, from {@link ReadyProbe#state}
+     * @param cpu the total CPU time of the broker's process so far
      */
     public boolean observe(ReadyProbe.Readiness state, Duration cpu) {
         boolean isOwnWork =

@@ -32,8 +32,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * An N-broker cluster on this machine, a process for each broker. Later commands find the processes through the files
- * in its directory. Not for use by several threads.
+ * A cluster that the CLI runs on this machine, with one process for each broker. Later CLI commands find the processes
+ * through the files in the cluster's directory. Not thread-safe.
  */
 public final class LocalCluster {
     private static final String STATE_FILE = "cluster.properties";
@@ -462,7 +462,10 @@ public final class LocalCluster {
         }
     }
 
-    /** True if any of the brokers has made progress, for which the others may be waiting. */
+    /**
+     * Polls the starting brokers. Returns true if any has made progress, since the others may be waiting for that
+     * broker.
+     */
     private boolean observe(Queue<Integer> waiting, Map<Integer, BrokerStartupProgress> starts) throws IOException {
         boolean isProgress = false;
         for (int id : waiting) {

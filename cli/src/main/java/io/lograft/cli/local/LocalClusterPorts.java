@@ -4,12 +4,12 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * The ports of a cluster on one machine: broker i takes {@code base + 10 (i - 1)} for gRPC and the two after it for
- * Raft and HTTP, the fourth after it for the schema registry, and the fifth for records over plain HTTP.
+ * The TCP ports of a cluster on one machine. Broker i has the gRPC port {@code base + 10 (i - 1)}. Relative to that
+ * port, Raft is at +1, HTTP at +2, the schema registry at +4, and the REST API for records at +5.
  *
  * @param base the gRPC port of broker 1
- * @param kafkaBase the port of broker 1 for Kafka's protocol, the others take those after it; 0 for none, {@link
- *     #DEFAULT_KAFKA_BASE}
+ * @param kafkaBase the Kafka port of broker 1, with the other brokers on the following ports; 0 for no Kafka ports, or
+ *     {@link #DEFAULT_KAFKA_BASE} for the default ones
  */
 record LocalClusterPorts(int base, int kafkaBase) {
     /**

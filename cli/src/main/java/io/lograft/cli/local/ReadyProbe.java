@@ -16,7 +16,7 @@ import java.util.Set;
  * itself. The probe treats that as refused, and releases the port so that the broker can bind it.
  */
 public final class ReadyProbe {
-    /** What a broker reports of its readiness: one line for people, and what it waits for. */
+    /** A broker's response to the readiness probe: one human-readable line, and the reasons why it is still waiting. */
     public record Readiness(String text, Set<StartupWait> waits) {}
 
     static final Readiness NO_RESPONSE = new Readiness("its HTTP port does not answer", Set.of());
@@ -99,12 +99,12 @@ public final class ReadyProbe {
         }
     }
 
-    /** True if something takes connections at this port. */
+    /** Returns whether a process accepts connections at this loopback port. */
     static boolean isTaken(int port) {
         return isTaken(loopback(port));
     }
 
-    /** True if something takes connections at this address. */
+    /** Returns whether a process accepts connections at this address. */
     public static boolean isTaken(InetSocketAddress address) {
         try (Socket socket = connect(address)) {
             return socket.isConnected();

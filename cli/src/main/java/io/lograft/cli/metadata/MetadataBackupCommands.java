@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The {@code metadata} commands that back up the cluster's metadata, and recover a quorum that has lost its majority.
- * They appear in the order of their use.
+ * The commands are declared in the order in which an operator runs them.
  */
 final class MetadataBackupCommands {
     private MetadataBackupCommands() {}

@@ -78,7 +78,10 @@ record ImportSourcePartition(KafkaReplicaSummary best, List<KafkaReplicaFiles> o
         return Optional.empty();
     }
 
-    /** True for a batch that consumers see. */
+    /**
+     * Returns true if consumers see the batch: it has records, is not a control batch, and is not part of an aborted
+     * transaction.
+     */
     boolean isVisible(RecordBatch batch) {
         return batch.recordCount() > 0
                 && !batch.header().isControl()

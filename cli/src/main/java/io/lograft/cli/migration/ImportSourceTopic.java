@@ -6,8 +6,8 @@ import java.util.SortedMap;
 /**
  * A topic that {@code kafka import} found in Kafka's log directories.
  *
- * @param partitions those that have files, by number
- * @param settings those that override the brokers' configuration files; empty for a Kafka that kept them in ZooKeeper
+ * @param partitions the partitions that have files, by partition number
+ * @param settings the settings that override the brokers' configuration files; empty if Kafka kept them in ZooKeeper
  */
 record ImportSourceTopic(
         String name,

@@ -89,7 +89,7 @@ final class KafkaImportReport {
         }
     }
 
-    /** True where nothing is missing. */
+    /** Returns true if nothing is missing from the import. */
     boolean isComplete() {
         return gaps.isEmpty();
     }

@@ -233,7 +233,10 @@ final class KafkaImportSource implements AutoCloseable {
         return groups.groups();
     }
 
-    /** False for a Kafka with ZooKeeper, and where the directory with the metadata was not given. */
+    /**
+     * Returns true if Kafka's metadata, which holds the settings, was found. It is missing if Kafka used ZooKeeper, or
+     * if its metadata directory was not given.
+     */
     boolean hasSettings() {
         return described != null;
     }

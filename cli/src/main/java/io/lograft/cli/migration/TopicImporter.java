@@ -119,7 +119,10 @@ final class TopicImporter {
         }
     }
 
-    /** True for a topic that a user has created, or whose import is complete. */
+    /**
+     * Returns whether the target topic exists without the temporary import settings, because a user created it or its
+     * import is complete.
+     */
     private boolean hasOwnSettings() {
         return present != null && !present.configs().entrySet().containsAll(SETTINGS_DURING_IMPORT.entrySet());
     }

@@ -18,11 +18,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The checkpoint file that lets an interrupted {@code mirror create --reverse} be rerun after it has deleted topics. It
- * stays beside the saved records until the mirror has recreated those topics.
+ * The checkpoint file that lets an interrupted {@code mirror create --reverse} be rerun. That command reverses the
+ * direction of mirroring: it saves the records that only this cluster has to a file, and deletes their topics. The
+ * checkpoint stays beside that file until the new mirror has recreated the topics.
  *
  * @param recordCount how many records were saved
- * @param topics by name
+ * @param topics the topics as they were when their records were saved, by name
  */
 record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics) {
 
@@ -34,7 +35,10 @@ record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics
      */
     record Topic(String id, SortedMap<Integer, Long> ends, SortedMap<String, String> settings) {}
 
-    /** True if the file with the records has all that this partition has beyond the shared offsets. */
+    /**
+     * Returns whether the file of saved records has all of this partition's records beyond the offsets that both
+     * clusters share.
+     */
     boolean covers(TopicPartition partition, String topicId, long endOffset) {
         Topic topic = topics.get(partition.topic());
         return topic != null
@@ -60,7 +64,7 @@ record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics
         publish(tempFile, file);
     }
 
-    /** Empty if there is no such file. */
+    /** Reads a checkpoint file, or returns empty if it does not exist. */
     static Optional<ReverseMirrorCheckpoint> read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();

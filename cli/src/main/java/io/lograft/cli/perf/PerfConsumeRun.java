@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run of {@code perf consume}: reads a topic from its beginning on the caller's thread, and verifies the offsets
- * and, optionally, the values. Used once.
+ * One run of {@code perf consume}. It reads a topic from the beginning on the caller's thread, and verifies the offsets
+ * and, optionally, the values. An instance cannot be reused.
  */
 final class PerfConsumeRun {
     private static final Duration POLL = Duration.ofMillis(100);
@@ -106,12 +106,12 @@ final class PerfConsumeRun {
         return offsets;
     }
 
-    /** Null where contents are not verified. */
+    /** Returns the verifier of record values, or null if values are not verified. */
     PerfPayloadVerifier payloads() {
         return payloads;
     }
 
-    /** True if all records read are sound, and, where the whole topic was read, nothing is missing from it. */
+    /** Returns true if all records read passed verification and, if the whole topic was read, no record is missing. */
     boolean isClean() {
         boolean hasGoodOffsets = offsets.skipped() == 0 && offsets.repeated() == 0;
         boolean hasGoodValues = payloads == null || (payloads.isClean() && (!isWhole || payloads.missing() == 0));

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * One run of {@code perf latency}: produces at a fixed rate, round-robin to all partitions, on the caller's thread, and
- * consumes the records on a second thread. Used once.
+ * consumes the records on a second thread. An instance cannot be reused.
  */
 final class PerfLatencyRun {
     private static final Duration POLL = Duration.ofMillis(100);

@@ -11,8 +11,8 @@ import org.HdrHistogram.Histogram;
  * Tracks the outcome and latency of each record of a {@code perf latency} run. A record is settled once it has failed,
  * or was acknowledged and then either consumed or timed out as missing.
  *
- * <p>Memory is constant. Due times follow from sequence numbers, latencies go into histograms, and record states are in
- * a fixed ring. Sending must wait until the record in the next slot is settled.
+ * <p>Memory is constant. Scheduled send times follow from sequence numbers, latencies go into histograms, and record
+ * states are in a fixed ring buffer. Sending must wait until the record in the next slot is settled.
  *
  * <p>Callers pass all times, from one monotonic clock. Thread-safe, but only one thread may call {@link #read}.
  */

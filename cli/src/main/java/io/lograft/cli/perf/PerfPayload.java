@@ -54,7 +54,7 @@ final class PerfPayload {
         bytes.putInt(crcAt, (int) crc.getValue());
     }
 
-    /** True if every byte between the buffer's position and limit is as {@link #write} leaves it. */
+    /** Returns true if every byte between the buffer's position and limit is as {@link #write} wrote it. */
     boolean isIntact(ByteBuffer value) {
         int from = value.position();
         int size = value.remaining();

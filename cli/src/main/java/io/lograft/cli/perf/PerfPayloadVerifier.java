@@ -6,8 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Checks the values that {@code perf produce} wrote: each is intact, comes once, and in the order of sending in its
- * partition; none is missing up to the last one seen of its run. Pure; not thread-safe.
+ * Verifies the record values that {@code perf produce} wrote. Each value must be intact, arrive only once, and be in
+ * send order within its partition. For each producer run, no value before the last one received may be missing. Pure;
+ * not thread-safe.
  */
 final class PerfPayloadVerifier {
     private final PerfPayload payload = new PerfPayload();

@@ -10,7 +10,10 @@ import io.lograft.client.SendCallback;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** One run of {@code perf produce}: sends each record at its scheduled time, on the caller's thread. Used once. */
+/**
+ * One run of {@code perf produce}: sends each record at its scheduled time, on the caller's thread. An instance cannot
+ * be reused.
+ */
 final class PerfProduceRun {
     private static final int KEY_COUNT = 1 << 16;
 

@@ -6,8 +6,9 @@ import io.lograft.client.RecordMetadata;
 import java.util.Optional;
 
 /**
- * Collects the latencies and failures of a {@code perf produce} run, and the fewest replicas that held and flushed an
- * acknowledged record. The threading rules are those of {@link LoadTestAckStats}.
+ * Collects the latencies and failures of a {@code perf produce} run. It also tracks the lowest number of replicas that
+ * held, and that had flushed, a record when it was acknowledged. The threading rules are those of
+ * {@link LoadTestAckStats}.
  */
 final class PerfProduceStats {
     private static final double MICROS_PER_MS = 1000;

@@ -8,7 +8,10 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.SendCallback;
 import java.util.UUID;
 
-/** The common interface of the plain, named and transactional producers that {@code perf produce} can use. */
+/**
+ * The common interface of the producers that {@code perf produce} can use: plain, transactional, or named (with a fixed
+ * name that avoids duplicates across restarts).
+ */
 interface PerfProducer extends AutoCloseable {
 
     void send(ProducerRecord record, SendCallback callback);

@@ -8,10 +8,10 @@ import java.util.OptionalDouble;
 /**
  * The throughput and CPU time of a {@code perf} run.
  *
- * @param bytes of keys and values
- * @param seconds from the first record to the last
- * @param clientCpuSeconds of this process, over the run
- * @param brokerCpuSeconds of all brokers, over the run; empty unless all of them report it
+ * @param bytes the total size of the keys and values
+ * @param seconds the time from the start of producing or consuming to the last record
+ * @param clientCpuSeconds the CPU time that this process used during the run
+ * @param brokerCpuSeconds the CPU time that all brokers used during the run; empty unless every broker reports it
  */
 record PerfThroughputStats(
         long records, long bytes, double seconds, double clientCpuSeconds, OptionalDouble brokerCpuSeconds) {

@@ -17,7 +17,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The options of {@code produce} that encode JSON by a schema of the cluster's registry. */
+/**
+ * The options of the {@code produce} command for serializing JSON input with a schema from the cluster's schema
+ * registry.
+ */
 final class EncodeOptions {
     private static final Pattern NUMBERED = Pattern.compile("(.+)@([0-9]{1,9})");
 

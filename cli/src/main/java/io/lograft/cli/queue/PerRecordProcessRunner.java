@@ -37,7 +37,7 @@ final class PerRecordProcessRunner {
      * @param lastLine of its standard error, which usually names the cause of a failure
      */
     record Exit(int status, String lastLine) {
-        /** True for the signals that stop a service: SIGHUP, SIGINT and SIGTERM. */
+        /** Returns true if the process was ended by a signal that stops a service: SIGHUP, SIGINT or SIGTERM. */
         boolean isByStopSignal() {
             return status == 129 || status == 130 || status == 143;
         }

@@ -10,7 +10,10 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options of {@code queue create} and {@code queue alter}. Each stands for settings of the queue. */
+/**
+ * The options of {@code queue create} and {@code queue alter}. Each option is a shorthand for one or more of the
+ * queue's settings.
+ */
 final class QueueSettingOptions {
     enum Order {
         KEY,

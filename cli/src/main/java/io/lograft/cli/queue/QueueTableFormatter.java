@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Formats queues as text tables for the CLI. The counts come from the JSON records, so that both formats agree on which
- * values are unknown.
+ * Formats queues as text tables for the CLI. The counts are taken from the objects that the JSON output uses, so that
+ * text and JSON agree on which values are unknown.
  */
 final class QueueTableFormatter {
     private QueueTableFormatter() {}

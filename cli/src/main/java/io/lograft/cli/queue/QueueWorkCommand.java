@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code queue work}: runs a program for each record of a queue, and acknowledges the record if it exits with status 0.
- * The SDK's threads run the program while the main thread waits. A local failure, such as a missing program, ends the
- * command without costing any record an attempt.
+ * {@code queue work}: runs a program for each record of a queue, and acknowledges the record if the program exits with
+ * status 0. The SDK's threads run the program while the main thread waits. A local failure, such as a missing program,
+ * ends the command without counting as a delivery attempt of any record.
  */
 @Command(
         name = "work",
@@ -172,7 +172,10 @@ final class QueueWorkCommand extends QueueSubcommand {
         });
     }
 
-    /** Null if the program could not run, or if its output could not be written. */
+    /**
+     * Runs the program for one record, and returns how it exited. Returns null if the program could not run, or its
+     * output could not be written.
+     */
     private PerRecordProcessRunner.Exit runOrStop(CliContext context, PerRecordProcessRunner program, Delivery delivery)
             throws InterruptedException {
         try {

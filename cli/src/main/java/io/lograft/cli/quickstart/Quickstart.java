@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 
 /**
  * Runs the quickstart demo on a ready local cluster: produces and consumes a file's lines, kills a broker and a
- * consumer, and verifies the result. Used once, by one thread.
+ * consumer, and verifies the result. An instance runs the demo once, and is not thread-safe.
  */
 final class Quickstart {
     private static final int PARTITIONS = 6;

@@ -14,8 +14,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * Produces the lines of the quickstart demo's file with acks=all, each with its line number in a header. Used once, by
- * one thread.
+ * Produces the lines of the quickstart demo's file with acks=all, each with its line number in a header. An instance
+ * serves one run, and is not thread-safe.
  */
 final class QuickstartProducer {
     /** Header with the number of the line in the file, from 0, in decimal. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Verifies that the quickstart demo consumed each line of its file exactly once, unchanged, and in order for each key.
- * Lines that the killed consumer had read may arrive a second time. Not thread-safe.
+ * The demo kills one consumer, and only the lines that it had read may arrive a second time. Not thread-safe.
  */
 final class QuickstartRecordVerifier {
     private static final int EXAMPLES_MAX = 5;

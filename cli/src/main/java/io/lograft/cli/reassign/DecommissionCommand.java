@@ -14,7 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code broker decommission}: moves all replicas off a broker, and then drains it. */
+/**
+ * {@code broker decommission}: moves all replicas off a broker, and then drains the broker, which takes it out of all
+ * leaderships and ISRs.
+ */
 @Command(
         name = "decommission",
         description = {

@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The CLI commands that take a restore point, restore a deleted topic or a lost cluster from remote storage, and purge
- * a deleted topic.
+ * The CLI commands that take a restore point (a backup of all group and queue offsets), restore a deleted topic or a
+ * lost cluster from remote storage, and purge a deleted topic.
  */
 public final class RestoreCommands {
     private static final String SKIPPED_OFFSETS =

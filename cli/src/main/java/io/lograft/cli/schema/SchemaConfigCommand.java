@@ -14,7 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schema config}: shows or changes the compatibility level and the mode of a subject or a context. */
+/**
+ * {@code schema config}: shows or changes the compatibility level and the mode of a schema registry subject, or of a
+ * context (a namespace of subjects).
+ */
 @Command(
         name = "config",
         description = "Show or change the compatibility level and the mode, of one subject or of all.",

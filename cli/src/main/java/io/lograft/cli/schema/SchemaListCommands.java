@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that show subjects and schemas. */
+/** The CLI commands that show the schema registry's subjects and schemas, such as {@code schema list}. */
 final class SchemaListCommands {
     /** A version without its text. */
     record VersionRow(String subject, int version, int id, String guid, String type, boolean deleted) {

@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads the schema registry in a log directory that no broker uses, such as one below {@code unclaimed/}. */
+/**
+ * Reads the schema registry's contents directly from the files of a log directory that no broker is using, such as a
+ * directory below {@code unclaimed/}.
+ */
 final class SchemaRegistryLogReader {
     private static final TopicPartition LOG = new TopicPartition(InternalTopic.SCHEMAS.topicName(), 0);
 

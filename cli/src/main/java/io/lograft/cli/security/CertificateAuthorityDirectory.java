@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Manages the directory that {@code security init} creates: the CA, the administrator's credentials, and a subdirectory
- * for each broker and user. In {@code ca.crt} the signing CA comes first, followed during a rotation by the new or the
- * old one.
+ * for each broker and user. In {@code ca.crt} the signing CA comes first, followed during a rotation by the other CA
+ * (the upcoming or the previous one).
  */
 public record CertificateAuthorityDirectory(Path root) {
     /** The validity of the certificates of brokers and of the administrator. */

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Extracts user names and passwords from a Kafka broker's JAAS file or settings, for {@code security user import}. It
- * reads SASL/PLAIN entries and the variables of Bitnami's image. Pure, and used once.
+ * reads SASL/PLAIN entries and the variables of Bitnami's container image. It does no I/O, and an instance is used only
+ * once.
  */
 final class KafkaJaasUserParser {
     private static final String BITNAMI_USERS = "KAFKA_CLIENT_USERS";

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /**
  * Extracts a Kafka broker's settings from a properties file, an environment file or a Compose file, following that
- * format's quoting rules. A variable that the format would substitute is returned as <code>${NAME}</code>. Pure, and
- * used once.
+ * format's quoting rules. A variable that the format would substitute is returned as <code>${NAME}</code>. It does no
+ * I/O, and an instance parses one file.
  */
 final class KafkaSettingsExtractor {
     private static final Pattern VARIABLE = Pattern.compile("\\s*(export\\s+)?(KAFKA_[\\w.-]+)\\s*=\\s*(.*)");

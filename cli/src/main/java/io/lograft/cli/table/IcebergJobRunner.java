@@ -6,7 +6,8 @@ import io.lograft.cli.CommandResult;
 import java.io.IOException;
 
 /**
- * Runs the worker of {@code table run}, which writes topics to Iceberg tables. The module {@code tables} implements it.
+ * The interface through which the CLI command {@code table run} starts the job that writes topics to Iceberg tables.
+ * The implementation is in the module {@code tables}.
  */
 public interface IcebergJobRunner {
     /** The stub for a process that was started without the worker's jars. It always fails. */

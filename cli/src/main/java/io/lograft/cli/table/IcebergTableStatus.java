@@ -11,11 +11,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The status that a worker reports for an Iceberg table. It is stored as the metadata of the group's committed offset
- * for partition 0, so that it can be read while the table is unreachable.
+ * The status of an Iceberg table, as reported by the worker that writes a topic to the table. The workers' consumer
+ * group stores it as the metadata of the committed offset for partition 0, so that the status can be read even while
+ * the table is unreachable.
  *
  * @param reason why the table does not advance; empty if it does
- * @param errorRows the rows whose record could not be decoded
+ * @param errorRows the number of rows whose record could not be decoded
  */
 public record IcebergTableStatus(
         String table, State state, String reason, long rows, long errorRows, Optional<Instant> lastCommit) {

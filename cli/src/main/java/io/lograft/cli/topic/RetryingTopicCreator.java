@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Creates a topic for the CLI, retrying after timeouts, and waits for its leaders. Many partitions on slow disks can
- * take longer than one request.
+ * Creates a topic for the CLI, retrying after timeouts, and waits for its leaders. Creating many partitions on slow
+ * disks can take longer than one request's timeout.
  */
 final class RetryingTopicCreator {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -15,8 +15,8 @@ import java.util.Map;
  *                 "member-b", MemberSubscription.of("orders")));
  * }</pre>
  *
- * <p>Stateless; may be used by many threads at once. An implementation of one's own must give the same result for the
- * same input, as another member may be the leader the next time.
+ * <p>Stateless; may be used by many threads at once. A custom implementation must give the same result for the same
+ * input, as another member may be the leader the next time.
  */
 public interface Assignor {
 

@@ -173,7 +173,10 @@ final class GeneralStickyAssignment {
         give(partition, to);
     }
 
-    /** True where counts differ by one at most, or no member can get a partition from one that has more. */
+    /**
+     * Returns true if the members' partition counts differ by at most one, or no member can take a partition from a
+     * member that has more.
+     */
     private boolean isBalanced() {
         int least = current.get(leastFirst.first()).size();
         int most = current.get(leastFirst.last()).size();

@@ -15,10 +15,10 @@ import java.util.Set;
  *
  * <p>Immutable.
  *
- * @param topics names; topics that do not exist count for nothing
+ * @param topics the topic names; topics that do not exist are ignored
  * @param owned the partitions that the member has from an earlier generation, and wants to keep
- * @param generation of which the owned partitions are; empty where the member did not tell
- * @param instanceId of a static member
+ * @param generation the generation in which the member owned those partitions; empty if the member did not send it
+ * @param instanceId the instance id of a static member
  */
 public record MemberSubscription(
         Set<String> topics, List<TopicPartition> owned, Optional<Integer> generation, Optional<String> instanceId) {

@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param owned the partitions that each member owns, as far as the topics exist; in the order of {@link #members}
  * @param disputed partitions claimed by two members of one generation
- * @param former the owner by the newest of the out-of-date claims on a partition
+ * @param former each partition's previous owner: the member with the newest of the outdated claims
  */
 record StickyAssignorOwnership(
         List<String> members,

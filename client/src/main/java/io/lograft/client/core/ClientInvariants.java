@@ -4,10 +4,11 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * Creates the failure with which a core of the SDK reports a broken invariant of its own.
+ * Creates the failure with which a state machine in the SDK reports a broken invariant of its own.
  *
- * <p>A core must not throw for that. The client loop would only log the exception, and the effects that complete the
- * callers' futures would be lost. So the core stops, and fails its callers as it does for any permanent error.
+ * <p>The state machine must not throw instead. The client loop would only log the exception, and the pending actions
+ * that complete the callers' futures would be lost. So the state machine stops, and fails its callers as it does for
+ * any permanent error.
  */
 public final class ClientInvariants {
     private ClientInvariants() {}

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides whether the SDK connects to the brokers' advertised external addresses. It does if one of them is a bootstrap
- * address. For any other client, an address such as {@code localhost:7410} may belong to another cluster. Pure.
+ * Decides whether the SDK connects to brokers at their external addresses, which they advertise for clients outside
+ * their network. The SDK does so only if one of its bootstrap addresses is such an external address. Otherwise an
+ * external address such as {@code localhost:7410} might lead this client to another cluster. Pure.
  */
 public final class ExternalAddresses {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");

@@ -6,10 +6,10 @@ import java.util.Set;
 /**
  * A full or incremental metadata update that a broker pushes to the SDK.
  *
- * @param index index of the change that it brings the client to
- * @param isFull true: it holds everything; false: only changes
- * @param removedBrokers ids
- * @param removedTopics names
+ * @param index the metadata index that the client has reached after this update
+ * @param isFull true if the update holds all metadata, and false if it holds only changes
+ * @param removedBrokers the ids of the removed brokers
+ * @param removedTopics the names of the removed topics
  */
 public record MetadataUpdate(
         long index,

@@ -12,8 +12,8 @@ public enum RetryRule {
     ANY_BROKER(5_000, retriableBut(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION, ErrorCode.UNKNOWN_BROKER)),
 
     /**
-     * For long-running changes. An attempt has no timeout of its own. It is retried only if it had no effect or the
-     * connection broke, because the broker has already tried for long enough.
+     * The retry rule for long-running changes. An attempt has no timeout of its own. It is retried only if it had no
+     * effect or the connection broke; after any other failure, the broker has already tried for long enough.
      */
     LONG_CHANGE(
             Long.MAX_VALUE,
@@ -57,7 +57,7 @@ public enum RetryRule {
         return firstAttemptMs;
     }
 
-    /** True if an attempt is given up while the call still has time for another. */
+    /** Returns true if each attempt has its own timeout, so that the call has time left for a retry. */
     public boolean cutsAttemptsShort() {
         return firstAttemptMs != Long.MAX_VALUE;
     }

@@ -17,13 +17,13 @@ import java.util.OptionalLong;
  *
  * <p>Immutable.
  *
- * @param state as in {@link GroupListing}
- * @param kind as in {@link GroupListing}
- * @param assignor the one in use, empty while there is none
- * @param epoch generation of a classic group, epoch of the other kind
- * @param coordinator the broker that coordinates it
- * @param members in order of their ids
- * @param partitions those with a committed offset or an owner, in order
+ * @param state the group's state, as in {@link GroupListing}
+ * @param kind the group's type, as in {@link GroupListing}
+ * @param assignor the assignor in use, or empty while there is none
+ * @param epoch the generation of a classic group, or otherwise the group epoch
+ * @param coordinator the broker that coordinates the group
+ * @param members the members, sorted by id
+ * @param partitions the partitions that have a committed offset or an owner, sorted
  */
 public record GroupDescription(
         String groupId,

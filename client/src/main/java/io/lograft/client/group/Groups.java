@@ -64,7 +64,7 @@ public final class Groups {
     private final Session session;
     private final long timeoutMs;
 
-    /** For internal use. Call {@code Admin.groups()} instead. */
+    /** Creates the admin API for groups. It is for internal use; applications call {@code Admin.groups()} instead. */
     public Groups(Session session, Duration timeout) {
         this.session = session;
         this.timeoutMs = timeout.toMillis();

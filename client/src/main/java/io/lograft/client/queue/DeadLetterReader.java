@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the original offsets of a queue's dead letters, for a client-side redrive. It commits its position in the group
- * {@code QUEUE.redrive}, so each dead letter is read once. It skips other queues' dead letters in the same topic.
+ * Reads the original offsets of a queue's dead letters, so that the client can redrive those records (offer them to the
+ * workers again). It commits its position in the group {@code QUEUE.redrive}, so each dead letter is read once. It
+ * skips other queues' dead letters in the same topic.
  */
 final class DeadLetterReader {
     private static final String HEADER = "__dlq.errors.";
@@ -27,7 +28,10 @@ final class DeadLetterReader {
 
     /** The partition that dead letters came from. The topic id is empty if a broker of 0.3.0 wrote them. */
     record Source(TopicPartition partition, String topicId) {
-        /** False if the topic was recreated since. */
+        /**
+         * Returns false if the cluster view shows that the topic has been deleted or recreated since its id was
+         * recorded.
+         */
         boolean isIn(ClusterView view) {
             return topicId.isEmpty()
                     || view.topic(partition.topic())

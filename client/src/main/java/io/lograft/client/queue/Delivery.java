@@ -103,7 +103,10 @@ public final class Delivery {
         return leased.ended();
     }
 
-    /** True once the lease is known to have ended without a confirmed settlement. Long work can then stop early. */
+    /**
+     * Returns true once this record's lease (acquisition lock) is known to have ended without a confirmed
+     * acknowledgement, retry, rejection or release. A long-running handler can then stop early.
+     */
     public boolean isLost() {
         return leased.ended().isCompletedExceptionally();
     }

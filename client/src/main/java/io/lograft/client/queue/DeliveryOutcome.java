@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a queue record is settled: acknowledged, retried, rejected, released, or its lease renewed.
+ * What a consumer does with a record that it received from a queue: acknowledge, retry, reject or release it, or renew
+ * its lease (acquisition lock).
  *
  * <pre>{@code
  * cluster.queues().settle("billing", receipt, DeliveryOutcome.reject("no such customer"));

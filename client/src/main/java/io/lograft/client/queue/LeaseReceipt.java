@@ -4,7 +4,10 @@ import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 
-/** Identifies a worker's lease on a queue record as text, so that any client can settle it. */
+/**
+ * A text token that identifies a worker's lease (acquisition lock) on a queue record. With it, any client can
+ * acknowledge, retry, reject or release the record.
+ */
 record LeaseReceipt(String member, TopicPartition partition, long offset, long retentionMs) {
     private static final int FIELD_COUNT = 5;
 

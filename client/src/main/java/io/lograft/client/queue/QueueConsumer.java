@@ -64,7 +64,7 @@ public final class QueueConsumer implements AutoCloseable {
         ConsumerRecord of(TopicPartition partition, DecodedRecord record, BatchHeader batch);
     }
 
-    /** For internal use. Call {@code Lograft.queue} instead. */
+    /** Creates a queue consumer, for the SDK's internal use. Applications call {@code Lograft.queue} instead. */
     public QueueConsumer(Session session, Queues queues, Records records, String queue, QueueOptions options) {
         this.session = session;
         this.queues = queues;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * A queue with its settings, its workers and the progress of its partitions.
+ * Describes a queue (share group): its settings, its workers (members) and the progress of its partitions.
  *
  * <pre>{@code
  * QueueDescription queue = cluster.queues().describe("billing");
@@ -18,10 +18,10 @@ import java.util.SortedMap;
  * <p>Immutable.
  *
  * @param state {@code Empty} or {@code Stable}
- * @param settings all of them, with the brokers' defaults
- * @param topics those that the queue has started on
- * @param deadLetterTopicNeeds the settings that the dead-letter topic lacks to keep dead letters as well as the queue's
- *     topics keep records
+ * @param settings all settings of the queue, including the brokers' defaults
+ * @param topics the topics that the queue has started to consume
+ * @param deadLetterTopicNeeds the settings that the dead-letter topic would need in order to keep its records as
+ *     reliably as the queue's own topics do
  */
 public record QueueDescription(
         String name,

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads of {@link QueueConsumer#process}. Each takes a record, runs the handler, and settles the record. */
+/**
+ * The SDK threads that run the application's handler for {@link QueueConsumer#process}. Each takes a record from the
+ * queue (share group), calls the handler, and reports the outcome to the broker.
+ */
 final class QueueHandlerThreads {
     private static final Logger LOG = LoggerFactory.getLogger(QueueHandlerThreads.class);
     private static final long WARN_EVERY_MS = 10_000;

@@ -78,7 +78,11 @@ public final class Queues {
     /** A dead letter, by its partition and offset in the queue's dead-letter topic. */
     public record LetterId(int partition, long offset) {}
 
-    /** For internal use. Call {@code Admin.queues()} instead. {@code consumers} creates a consumer for a group. */
+    /**
+     * Creates the admin client for queues. This constructor is internal; call {@code Admin.queues()} instead.
+     *
+     * @param consumers creates a consumer for a group
+     */
     public Queues(
             Session session,
             QueueTopics topicAdmin,

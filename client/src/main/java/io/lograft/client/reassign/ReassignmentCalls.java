@@ -30,7 +30,7 @@ public final class ReassignmentCalls {
     private final Session session;
     private final long timeoutMs;
 
-    /** For internal use by {@code Admin}. */
+    /** Creates the sender of reassignment requests. For internal use by {@code Admin}. */
     public ReassignmentCalls(Session session, long timeoutMs) {
         this.session = session;
         this.timeoutMs = timeoutMs;

@@ -45,7 +45,7 @@ public final class Certificates {
                 .findFirst();
     }
 
-    /** True for an authority that is named like those that {@code lograft security} creates. */
+    /** Returns true if the certificate authority has a name of the form that {@code lograft security} generates. */
     public static boolean isLograftAuthority(X509Certificate authority) {
         return authority.getSubjectX500Principal().getName().matches("CN=" + AUTHORITY_NAME + "[0-9a-f]{8}");
     }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Sends one SDK call to all responsive brokers. If one fails, it retries at all of them, because a group may have moved
- * between them meanwhile. Owned by: client loop.
+ * Sends one SDK call to all responsive brokers. If the call fails at one broker, it is retried at all of them, because
+ * a consumer group may have moved to another coordinator meanwhile. Owned by: client loop.
  */
 final class AllBrokersCallRouter<Q, R> implements ClientCallRouter<Map<Integer, R>> {
     private final ClientRpcSender calls;

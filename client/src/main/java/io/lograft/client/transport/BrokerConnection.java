@@ -67,12 +67,18 @@ final class BrokerConnection {
         return brokerId != UNKNOWN && brokerId == id;
     }
 
-    /** False if connecting has failed, or another broker answers. It stays false during a recheck. */
+    /**
+     * Returns true if this connection may reach the given broker. Returns false if connecting has failed, if another
+     * broker responds at the address, or while the address is being rechecked.
+     */
     boolean mayLeadTo(int id) {
         return !hasFailed() && !isRechecking && (brokerId == UNKNOWN || brokerId == id);
     }
 
-    /** True if it is connected, and no broker of another cluster is known or suspected there. */
+    /**
+     * Returns true if the channel is connected, and its address is neither known nor suspected to belong to a broker of
+     * another cluster.
+     */
     boolean isUsable() {
         return channel.getState(false) == ConnectivityState.READY
                 && !isRechecking
@@ -107,7 +113,7 @@ final class BrokerConnection {
         }
     }
 
-    /** True from a failure to connect until the next success. */
+    /** Returns true if connecting has failed, and has not succeeded since. */
     boolean hasFailed() {
         return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
     }

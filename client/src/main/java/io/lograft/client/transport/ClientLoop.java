@@ -94,7 +94,7 @@ public final class ClientLoop implements AutoCloseable {
         return orAtEnd(reply, ClientRpcSender.Reply.failed(CLOSED));
     }
 
-    /** True on the loop's own thread, where nothing may block. */
+    /** Returns true if the caller runs on the client loop's thread, where nothing may block. */
     public boolean isInLoop() {
         return loop.inEventLoop();
     }

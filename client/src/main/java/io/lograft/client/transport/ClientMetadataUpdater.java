@@ -25,11 +25,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Keeps the SDK's cluster metadata current through a watch stream to one broker. It moves to the next broker if the
- * stream breaks, its first response is late, or a probe fails.
+ * Keeps the SDK's cluster metadata current through a stream of updates from one broker. It switches to the next broker
+ * if the stream breaks, the first response is late, or a probe of the broker fails.
  *
- * <p>If the metadata seems stale, it opens a second watch to another broker. That replaces the first only once it
- * responds, because the second broker may be the faulty one.
+ * <p>If the metadata seems stale, it opens a second stream to another broker. The first stream is kept until the second
+ * delivers a response, because the second broker may be the faulty one.
  *
  * <p>Owned by: client loop, except for {@link #view}, {@link #await} and {@link #start}, which are thread-safe.
  */

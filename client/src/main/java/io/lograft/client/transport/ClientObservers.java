@@ -4,8 +4,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Dispatches metric events to each {@link ClientObserver} of an SDK connection. It has none unless the application
- * binds metrics. Thread-safe.
+ * Dispatches metric events to each {@link ClientObserver} of an SDK connection. There are no observers unless the
+ * application binds metrics. Thread-safe.
  */
 public final class ClientObservers {
     private record Observing(ClientObserver observer, Consumer<Throwable> onFailure) {}

@@ -36,9 +36,10 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * The network shell of one SDK consumer. It runs a {@code PartitionFetcher} for each partition, keeps a fetch stream to
- * each broker, and fills a queue that the application's thread drains. The granted credit bounds the queue. Public
- * methods are thread-safe; the rest runs on the client loop.
+ * Does the network I/O of one SDK consumer. It runs a {@code PartitionFetcher} for each partition, keeps a fetch stream
+ * to each broker, and fills a buffer that the application's thread drains. The buffer is bounded, because brokers send
+ * only as much as the consumer has allowed (its credit). Public methods are thread-safe; the rest runs on the client
+ * loop.
  */
 public final class ConsumerRuntime {
     private static final long LOOK_UP_MS = 10_000;

@@ -13,8 +13,8 @@ import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.wire.SharedAnswers;
 
 /**
- * A consumer's gRPC fetch stream to one broker. Assignment changes and credit are batched until {@link #flush}. Owned
- * by: client loop.
+ * A consumer's gRPC fetch stream to one broker. Assignment changes and flow-control credit (how much more the consumer
+ * is ready to receive) are batched until {@link #flush}. Owned by: client loop.
  */
 final class FetchStream extends ClientCall.Listener<FetchResponse> {
     private static final int MESSAGES_REQUESTED = 4;

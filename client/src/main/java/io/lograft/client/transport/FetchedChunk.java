@@ -6,12 +6,13 @@ import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 
 /**
- * One partition's fetch result, which the client loop passes to the consumer's thread in order: record batches, a
- * position from an offset lookup, or a failure for the application.
+ * One partition's fetch result, which the SDK's event loop passes to the consumer's thread in order. It holds either
+ * record batches, a position from an offset lookup, or a failure for the application.
  *
- * @param generation the partition's seek count when it was read; older chunks are dropped
- * @param records whole record batches; null for the other kinds
- * @param broker whose credit the bytes count against
+ * @param generation how many seeks the partition had seen when the chunk was read; chunks from before the latest seek
+ *     are dropped
+ * @param records whole record batches; null for a position or a failure
+ * @param broker the broker that sent the bytes, which count against its flow-control credit
  * @param position the new position, or -1 if it is unchanged
  * @param failure null if there is none
  */

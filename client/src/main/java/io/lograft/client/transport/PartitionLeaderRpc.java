@@ -8,9 +8,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * An RPC that the SDK splits among partition leaders. Both functions run on the client loop.
+ * Describes an SDK call about several partitions, which is sent as one gRPC request to each of their leaders.
+ * {@code request} and {@code replies} run on the client loop.
  *
- * @param request builds one leader's request for these partitions, which the view contains
+ * @param request builds one leader's request for the given partitions, all of which exist in the given cluster metadata
  * @param replies splits a response into one reply for each partition, in request order. A reply may have both a result
  *     and a failure
  */

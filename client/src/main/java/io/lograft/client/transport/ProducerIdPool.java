@@ -15,8 +15,8 @@ import java.util.function.BiConsumer;
 
 /**
  * Allocates producer ids for an idempotent producer. All partitions share the newest id, and another is requested when
- * a partition can no longer use it. A partition gets each id only once, because its sequences restart at 0. That also
- * holds after its topic was deleted and restored. Owned by: client loop.
+ * a partition can no longer use it. A partition gets each id only once, because its sequence numbers restart at 0
+ * whenever it gets an id. That also holds after its topic was deleted and restored. Owned by: client loop.
  */
 final class ProducerIdPool {
     private static final long ATTEMPTS_MS = 30_000;

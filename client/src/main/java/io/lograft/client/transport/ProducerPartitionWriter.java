@@ -16,9 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Passes a producer's records for one partition from the application's threads to the client loop. Threads append under
- * its lock, one record at a time. The loop takes batches under that lock, and runs the sender.
+ * this object's lock, one record at a time. The loop takes batches under that lock, and sends them.
  *
- * <p>The lock guards the accumulator, the closing failure and the record counts. The client loop owns the rest.
+ * <p>The lock guards the batch accumulator, the failure with which the writer was closed, and the record counts. The
+ * client loop owns the rest.
  */
 public final class ProducerPartitionWriter implements ProducerBatchSource {
     private final ProducerRuntime runtime;

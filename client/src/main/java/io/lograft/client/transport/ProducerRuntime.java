@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The network shell of one SDK producer. It runs a {@code PartitionSender} for each partition, and keeps a stream to
+ * Does the network I/O of one SDK producer. It runs a {@code PartitionSender} for each partition, and keeps a stream to
  * each leader. It feeds responses, stream failures, metadata and timers back to the senders. Public methods are
  * thread-safe; the rest runs on the client loop.
  */
@@ -244,7 +244,7 @@ public final class ProducerRuntime {
         flushStreams();
     }
 
-    /** For each partition whose records are stuck, the reason that a broker gave last. */
+    /** Returns the latest error from a broker for each partition whose records are stuck. */
     public CompletableFuture<Map<TopicPartition, Failure>> blockedReasons() {
         CompletableFuture<Map<TopicPartition, Failure>> found = new CompletableFuture<>();
         loop.execute(() -> {
@@ -303,7 +303,7 @@ public final class ProducerRuntime {
         loop.execute(() -> stepAll(new PartitionSenderEvent.Aborted(failure)));
     }
 
-    /** True once closing is over. */
+    /** Returns true once the producer has finished closing. */
     public boolean hasEnded() {
         return ended.isDone();
     }

@@ -11,7 +11,7 @@ import io.lograft.record.Compression;
  * @param bufferBytes memory for records that wait to be acknowledged
  * @param blockMs how long adding a record may wait for memory or metadata
  * @param requestTimeoutMs how long a leader may wait for its followers before it answers
- * @param name empty for a producer without one
+ * @param name the name by which the producer avoids duplicates across its own restarts; empty for none
  * @param transactionalId empty for a producer without transactions
  */
 public record ProducerSettings(

@@ -9,8 +9,9 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Holds a producer's {@link ProducerPartitionWriter} for each partition of a topic, and chooses one for each record by
- * its key's hash. Keyless records stick to one partition until it has had a batch's worth or is idle. Immutable, except
- * for the deleted flag and the sticky partition, on which races are harmless.
+ * its key's hash. Keyless records stick to one partition until that partition has received a batch's worth of them, or
+ * is idle. Immutable, except for the flag that marks the topic as deleted and the choice of sticky partition, on which
+ * races are harmless.
  */
 public final class ProducerTopicWriters {
     private static final long SEQUENCES_TOGETHER = 1_000;

@@ -113,7 +113,7 @@ public final class Session implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** True on the thread that runs callbacks, which must not block. */
+    /** Returns true if called on the client loop, the thread that runs callbacks and must not block. */
     public boolean isInLoop() {
         return loop.isInLoop();
     }

@@ -176,7 +176,10 @@ public final class FakeCluster implements AutoCloseable {
         changed();
     }
 
-    /** The same, but only refusals tell of it. */
+    /**
+     * Makes another broker the leader without sending a metadata update, so that clients find out only from refused
+     * requests.
+     */
     public synchronized void moveLeaderQuietly(TopicPartition partition, int broker) {
         FakePartition moved = topics.get(partition.topic()).partitions.get(partition.partition());
         moved.leader = broker;
@@ -203,7 +206,7 @@ public final class FakeCluster implements AutoCloseable {
         publish(broker, broker(broker).port());
     }
 
-    /** The same with any port. */
+    /** Advertises the given port of localhost as the broker's address for external clients. */
     public synchronized void publish(int broker, int port) {
         externalPorts.put(broker, port);
         changed();

@@ -60,7 +60,7 @@ public final class FakeGroupAdmin {
         return cluster;
     }
 
-    /** The same with one broker, which has this service too. */
+    /** Creates a cluster of one broker, which serves these groups and the given additional service. */
     public synchronized FakeCluster clusterWith(BindableService more) {
         cluster = new FakeCluster(1, broker -> List.of(new Service(broker), more));
         return cluster;

@@ -42,7 +42,10 @@ public final class FakePartition {
         return append(bytes, SentSequences.NONE);
     }
 
-    /** The same with what a request says beside the batch of a producer with a name. */
+    /**
+     * Validates and appends a batch. {@code sent} holds the sequence numbers that a named producer sends along with its
+     * batch.
+     */
     Outcome append(byte[] bytes, SentSequences sent) {
         RecordBatch batch = RecordBatch.of(bytes);
         BatchHeader header = batch.header();

@@ -21,7 +21,7 @@ record ClusterShape(
         OPEN,
         /** Every client is the super user. */
         CERTIFICATE,
-        /** The same, unless a client signs in as one of the users of Kafka's tests. */
+        /** Every client is the super user, unless it authenticates as one of the users of Kafka's tests. */
         PASSWORDS
     }
 

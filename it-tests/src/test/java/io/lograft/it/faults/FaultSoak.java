@@ -38,7 +38,10 @@ final class FaultSoak {
         return prepare(brokers, name, Duration.ofSeconds(25));
     }
 
-    /** The same with another time for runs without {@code -Dsoak.minutes}. */
+    /**
+     * Prepares a soak test, and deletes the reports of an earlier run. The test lasts {@code usualTime} unless
+     * {@code -Dsoak.minutes} is set.
+     */
     static FaultSoak prepare(ClusterProcesses brokers, String name, Duration usualTime) throws IOException {
         Integer minutes = Integer.getInteger("soak.minutes");
         Path reports = Files.createDirectories(Path.of("target", name).toAbsolutePath());

@@ -157,7 +157,10 @@ final class Faults {
         awaitHealth(cluster, _ -> true, timeout);
     }
 
-    /** The same for the brokers that remain. The replicas of the others need not have been replaced yet. */
+    /**
+     * Waits until the brokers that match {@code remains} are unfenced and their replicas are in sync. The replicas of
+     * other brokers need not have been replaced yet.
+     */
     static void awaitHealth(Lograft cluster, IntPredicate remains, Duration timeout) {
         int[] goodInARow = {0};
         Eventually.holds(

@@ -191,7 +191,10 @@ public final class Hosts implements AutoCloseable {
         delays.add(DelayLine.between(this, one, other, roundTrip));
     }
 
-    /** The same as {@link #delay}, but it is no fault, and stays when the hosts are healed. */
+    /**
+     * Adds this much time to each round trip between two hosts. Unlike {@link #delay}, it does not count as a fault,
+     * and stays when the hosts are healed.
+     */
     public void setDistance(int one, int other, Duration roundTrip) {
         distances.add(DelayLine.between(this, one, other, roundTrip));
     }

@@ -21,12 +21,12 @@ record ExampleClient(String name, List<String> command, boolean isIdempotent, As
         this(name, List.of(command), true, new RangeAssignor());
     }
 
-    /** The same for a client that cannot write idempotently. */
+    /** Returns a copy that describes a client that cannot write idempotently. */
     ExampleClient notIdempotent() {
         return new ExampleClient(name, command, false, assignor);
     }
 
-    /** The same for a client that shares partitions out in turn, under its own name for that. */
+    /** Returns a copy that describes a client that assigns partitions round-robin, under this assignor name. */
     ExampleClient assigningInTurn(String assignorName) {
         return new ExampleClient(name, command, isIdempotent, new InTurn(assignorName));
     }

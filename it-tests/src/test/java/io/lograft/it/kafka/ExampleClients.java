@@ -62,7 +62,10 @@ public final class ExampleClients {
         return missing.isEmpty();
     }
 
-    /** The same for a test that is skipped without the language. */
+    /**
+     * Builds the example clients of a programming language, or skips the test if the tools for that language are
+     * missing.
+     */
     public static void buildOrSkip(String language) throws IOException, InterruptedException {
         tryToBuild(language).ifPresent(MissingProgram::skipTest);
     }

@@ -158,7 +158,7 @@ class FirstUseTest {
         return leader;
     }
 
-    /** The same with the native API. */
+    /** Queries a broker for the partition's leader, produces to that leader over gRPC, and returns the leader's id. */
     private int writeByGrpc(int asked, String topic, int partition) throws Exception {
         MetadataResponseData.MetadataResponseTopic described = describe(asked, topic);
         int leader = described.partitions().get(partition).leaderId();

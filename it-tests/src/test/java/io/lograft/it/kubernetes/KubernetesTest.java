@@ -193,7 +193,10 @@ class KubernetesTest {
                 .containsExactlyInAnyOrderElementsOf(values);
     }
 
-    /** The same upgrade adds a name to the certificates, which the running brokers must pick up. */
+    /**
+     * Checks that a fourth broker gets its share of the load. The Helm upgrade that adds the broker also adds a host
+     * name to the certificates, which the running brokers must pick up.
+     */
     private static void aFourthBrokerGetsItsShare() throws Exception {
         List<String> stops = kubelet.stops();
         String newName = "lograft-external.logs.svc.cluster.local";

@@ -136,7 +136,7 @@ final class StandInKubelet implements AutoCloseable {
         return exec(pod, commandLine, "");
     }
 
-    /** The same with this standard input. */
+    /** Runs a program of bin/ in a pod, with this standard input. The command line is split at spaces. */
     Shell.Result exec(String pod, String commandLine, String input) throws IOException, InterruptedException {
         Shell shell;
         synchronized (this) {

@@ -55,12 +55,15 @@ public final class KafkaLoad implements AutoCloseable {
         return start(cluster, Map.of("bootstrap.servers", address));
     }
 
-    /** The same with these settings of all its clients. */
+    /** Creates the topic, and starts producers and consumers that all use these client settings. */
     public static KafkaLoad start(Lograft cluster, Map<String, Object> settings) {
         return start(cluster, settings, RECORDS_PER_SECOND);
     }
 
-    /** The same at this rate of all producers together. */
+    /**
+     * Creates the topic, and starts producers and consumers with these client settings. The rate is the total for all
+     * producers.
+     */
     public static KafkaLoad start(Lograft cluster, Map<String, Object> settings, int recordsPerSecond) {
         ReplicatedTopics.create(
                 cluster.admin(), NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));

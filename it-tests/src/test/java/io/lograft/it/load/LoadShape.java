@@ -22,7 +22,7 @@ public record LoadShape(int producers, int watchers, int recordsMin, int rate, D
         }
     }
 
-    /** The same with other numbers. */
+    /** Returns a copy with another minimum record count and rate. */
     public LoadShape of(int records, int recordsPerSecond) {
         return new LoadShape(producers, watchers, records, recordsPerSecond, deliveryTimeout);
     }

@@ -67,7 +67,10 @@ public final class NamedLoad implements AutoCloseable {
         return start(cluster, seed, RECORDS_PER_SECOND);
     }
 
-    /** The same at this rate of each application. With an even seed, the broker assigns the group's partitions. */
+    /**
+     * Creates the topic, and starts applications that each write at this rate. With an even seed, the broker assigns
+     * the group's partitions.
+     */
     public static NamedLoad start(Lograft cluster, long seed, int recordsPerSecond) {
         NamedLoad load = new NamedLoad(cluster, seed, recordsPerSecond);
         load.create(topicOf("named", 1));

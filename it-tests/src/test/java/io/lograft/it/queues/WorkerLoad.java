@@ -73,7 +73,10 @@ public final class WorkerLoad implements AutoCloseable {
         this(cluster, Map.of("bootstrap.servers", kafkaAddress), TestTopic.NAME, journal);
     }
 
-    /** The same with these settings of all Kafka's clients, and with the jobs in this topic. */
+    /**
+     * Creates a workload whose jobs are in {@code topic}, and whose Kafka clients all use {@code kafkaSettings}. Its
+     * history is written to {@code journal} at the end.
+     */
     public WorkerLoad(Lograft cluster, Map<String, Object> kafkaSettings, String topic, Path journal) {
         this.cluster = cluster;
         this.kafkaSettings = kafkaSettings;

@@ -154,7 +154,10 @@ public final class Kdc implements AutoCloseable {
                 + "\";";
     }
 
-    /** The same for a principal whose tickets are as large as those of a user with many groups in Active Directory. */
+    /**
+     * Creates a principal, and returns the JAAS entry with which a Java client authenticates as it. The principal's
+     * tickets are as large as those of a user with many groups in Active Directory.
+     */
     String withLargeTickets(String principal) throws IOException, InterruptedException {
         String keytab = keytab(principal).toString();
         admin("modify_principal", "+requires_preauth", principal);

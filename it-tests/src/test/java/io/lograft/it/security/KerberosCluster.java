@@ -95,7 +95,7 @@ final class KerberosCluster implements AutoCloseable {
         return withoutTls(inside(), "GSSAPI", kdc.jaasEntry(principal));
     }
 
-    /** The same for a password. */
+    /** Returns the settings of a Java client that authenticates as this user with a password, without TLS. */
     Map<String, Object> byPassword(String user, String mechanism) {
         return withoutTls(inside(), mechanism, passwordEntry(user, mechanism, PASSWORD));
     }

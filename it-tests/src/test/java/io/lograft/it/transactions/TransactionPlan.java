@@ -40,7 +40,10 @@ record TransactionPlan(List<Write> writes, boolean isFlushed, boolean sendsOffse
         ABORT,
         /** Another producer takes the id. The old one then writes once more, and tries to commit. */
         FENCE_BEFORE_WRITE,
-        /** The same once all records are acknowledged, so that only the coordinator can refuse. */
+        /**
+         * Another producer takes the transactional id once all records are acknowledged. The old producer then tries to
+         * commit, so that only the coordinator can refuse.
+         */
         FENCE_BEFORE_COMMIT,
         /** The process is killed, and its successor has the same id. */
         KILL,

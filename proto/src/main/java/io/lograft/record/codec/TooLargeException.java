@@ -11,7 +11,7 @@ public final class TooLargeException extends IOException {
         super(message);
     }
 
-    /** For bytes that expand to more than the limit. */
+    /** Creates the exception for data that decompresses to more than {@code bytesMax} bytes. */
     static TooLargeException above(int bytesMax) {
         return new TooLargeException("expands to more than the bound of " + bytesMax + " bytes");
     }

@@ -13,9 +13,9 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * The Zstandard codec for record batches. A reader keeps the window that a frame's header requests, up to 128 MiB,
- * which is zstd's default limit and what its highest level writes. The memory is used only as it fills, so a frame
- * takes no more than it expands to.
+ * The Zstandard codec for record batches. Decompression uses the window size that a frame's header requests, up to 128
+ * MiB. That is zstd's default limit and what its highest level writes. The window takes memory only as it fills, so a
+ * frame needs no more than its decompressed size.
  */
 public final class ZstdCodec implements Codec {
     private static final int WINDOW_BYTES_MAX = 1 << 27;

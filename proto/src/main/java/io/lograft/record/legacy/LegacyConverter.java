@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns message sets of formats 0 and 1 into record batches of format version 2, as they are in a log: offsets stay,
- * gaps among them included, as do timestamps, their type and the codec. A compressed wrapper becomes one batch; plain
- * messages that follow each other become batches of up to a target size. For use by one thread.
+ * Converts Kafka's legacy message sets (formats 0 and 1), as stored in a log, into record batches of format 2. It
+ * preserves offsets, offset gaps, timestamps, the timestamp type and the codec. A compressed wrapper becomes one batch;
+ * consecutive uncompressed messages become batches of up to a target size. Not thread-safe.
  *
  * <pre>{@code
  * LegacyConverter.Converted converted = new LegacyConverter(64 << 10, 0).convert(bytes);

@@ -53,7 +53,7 @@ public record Subnet(int addressBits, int prefixBits, BigInteger prefix) {
         }
     }
 
-    /** True if every address of the other range is in this one. An IPv6 subnet contains no IPv4 address. */
+    /** Returns true if every address of the other subnet is in this one. An IPv6 subnet contains no IPv4 address. */
     public boolean contains(Subnet other) {
         return prefixBits <= other.prefixBits && equals(other.widenedBy(other.prefixBits - prefixBits));
     }

@@ -9,8 +9,8 @@ import io.lograft.proto.v1.StoredJudgeBroker;
 import java.util.List;
 
 /**
- * Converts the controller's health verdicts on brokers to and from their protobuf form in the metadata log. Stateless
- * and thread-safe.
+ * Converts the controller's health verdicts (diagnoses that a broker has a hung or slow disk, a blocked thread or a
+ * broken network link) to and from their protobuf form in the metadata log. Stateless and thread-safe.
  */
 final class HealthVerdictCodec {
     private HealthVerdictCodec() {}

@@ -8,8 +8,8 @@ import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
 
 /**
- * Converts the steps of a restore, and the metadata record of a restored cluster's origin, to and from protobuf.
- * Stateless and thread-safe.
+ * Converts the metadata commands that restore a topic or a cluster to and from protobuf. Also converts the metadata
+ * record that says where a cluster was restored from. Stateless and thread-safe.
  */
 final class RestoreCodec {
     private RestoreCodec() {}

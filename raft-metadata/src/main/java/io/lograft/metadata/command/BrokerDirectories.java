@@ -46,7 +46,7 @@ public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full
         return directory.isAssigned() ? !full.contains(directory) : full.size() < usable.size() || usable.isEmpty();
     }
 
-    /** True where the replicas in that directory cannot be used now, but may come back. */
+    /** Returns true if the replicas in the log directory cannot be used now, but may come back. */
     public boolean isOffline(DirectoryId directory) {
         return !usable.contains(directory)
                 && offline.stream().anyMatch(known -> known.id().equals(directory));

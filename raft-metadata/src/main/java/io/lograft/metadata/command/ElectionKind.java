@@ -1,6 +1,6 @@
 package io.lograft.metadata.command;
 
-/** The kinds of leader election that an operator can ask for. */
+/** The kinds of partition leader election that an operator can request. */
 public enum ElectionKind {
     /** Elects the first replica of the assignment, if it is in sync. No record is lost. */
     PREFERRED,

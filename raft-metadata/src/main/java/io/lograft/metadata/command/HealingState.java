@@ -8,12 +8,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The per-broker state that the controller needs to heal and balance the cluster. It is stored in the metadata, so a
- * new controller continues where the last one stopped. Times are milliseconds since 1970.
+ * The per-broker state that the controller needs to balance the cluster and to heal it, for example by replacing a dead
+ * broker's replicas. It is stored in the metadata, so a new controller continues where the last one stopped. Times are
+ * milliseconds since 1970.
  *
  * @param maintenanceUntilMs the broker does not count as dead before this time; 0 for no maintenance
- * @param verdicts the health verdicts: at most one for the whole broker, and one for each log directory
- * @param standsInFor the broker that this one replaces, or is about to replace, as a voter because of healing
+ * @param verdicts the controller's diagnoses that the broker is slow or stalled: at most one for the whole broker, and
+ *     one for each log directory
+ * @param standsInFor the broker that this one replaces, or is about to replace, as a voter of the metadata quorum
+ *     during healing
  */
 public record HealingState(
         Observed observed,

@@ -46,7 +46,7 @@ public record HealthVerdict(
         return new HealthVerdict(directory, kind, detail, next, sinceMs, probationMs);
     }
 
-    /** True if the verdict is about that directory, or about the whole broker. */
+    /** Returns true if this verdict is about the given log directory, or about the whole broker. */
     public boolean covers(DirectoryId other) {
         return !directory.isAssigned() || directory.equals(other);
     }

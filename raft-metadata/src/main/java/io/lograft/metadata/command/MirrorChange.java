@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A change to a mirror or one of its topics, carried by {@link MetadataCommand.AlterMirror}. Each change is idempotent.
+ * A change to a mirror (which copies topics from another cluster) or to one of its topics, carried by
+ * {@link MetadataCommand.AlterMirror}. Each change is idempotent.
  */
 public sealed interface MirrorChange {
 

@@ -27,7 +27,7 @@ public enum MoveReason {
         return clause;
     }
 
-    /** True if the move only improves the layout, so that no replica is missing if it is cancelled. */
+    /** Returns true if the move only improves the placement, so that cancelling it leaves no replica missing. */
     public boolean isOptional() {
         return switch (this) {
             case FULL_DISK, RACKS, NEW_BROKER, UNEVEN_LOAD, REBALANCE -> true;

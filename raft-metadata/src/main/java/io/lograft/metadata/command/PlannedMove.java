@@ -7,9 +7,10 @@ import java.util.List;
 /**
  * A reassignment that the controller has planned.
  *
- * @param partitionEpoch that the plan saw. The move is refused if the partition has changed since, so that it never
- *     overwrites what an operator did meanwhile
- * @param target in assignment order, with the directory of each new replica; empty to cancel the move under way
+ * @param partitionEpoch the partition epoch that the plan is based on. The move is refused if the partition has changed
+ *     since, so that it never overwrites what an operator did meanwhile
+ * @param target the desired replicas in assignment order, with the directory of each new replica; empty to cancel the
+ *     move in progress
  * @param throttleBytesPerSecond see {@link Reassignment}
  */
 public record PlannedMove(

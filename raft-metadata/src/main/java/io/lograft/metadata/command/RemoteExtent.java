@@ -4,12 +4,13 @@ import io.lograft.model.EpochStart;
 import java.util.List;
 
 /**
- * The records that a partition has in remote storage: a summary of its manifest.
+ * Summarizes the records that a partition has in remote storage: their offset range, size and times. The partition's
+ * manifest lists the individual objects.
  *
  * @param isBackup true for the copy of a compacted log, which clients do not read, as the replicas keep all records
  * @param startOffset where the partition starts; the first object may begin below
  * @param endOffset the offset after the last uploaded record
- * @param sizeBytes of the batches in all objects
+ * @param sizeBytes the size of the batches in all objects
  * @param maxTimestampMs the greatest timestamp in all objects, -1 if there is none
  * @param uploadedMs when the last object was uploaded; 0 if there has been none
  * @param epochs the newest leader epochs of these records, ascending, at most {@link #EPOCHS_MAX}

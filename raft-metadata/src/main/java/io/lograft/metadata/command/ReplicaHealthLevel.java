@@ -1,8 +1,8 @@
 package io.lograft.metadata.command;
 
 /**
- * How healthy a replica is, according to the controller's health verdicts on its broker and log directory. Ordered from
- * best to worst.
+ * How healthy a replica is, according to the controller's stored assessments (health verdicts) of the replica's broker
+ * and log directory. The constants are ordered from best to worst.
  */
 public enum ReplicaHealthLevel {
     HEALTHY,

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * An operator's stored request to decommission or replace a broker.
  *
- * @param successor the broker that takes over its replicas and its vote; empty to spread the replicas and leave the
- *     voters unchanged
+ * @param successor the broker that takes over the retiring broker's replicas and its vote in the metadata quorum; empty
+ *     to spread the replicas and leave the voters unchanged
  * @param forgets true to unregister the broker once it is stopped and has neither replicas nor a vote
  * @param throttleBytesPerSecond see {@link Reassignment}
  */

@@ -55,10 +55,10 @@ public record TopicLink(
     }
 
     /**
-     * What the leaders have reported, by partition.
+     * The state of copying that a mirrored topic's partition leaders have reported, by partition.
      *
      * @param failures why a partition is not copied any further
-     * @param gaps the last gap of a partition
+     * @param gaps the last offset gap of a partition
      * @param caughtUpAtMs a wall time at which the copy of a compacted partition had all records of its source
      */
     public record Findings(

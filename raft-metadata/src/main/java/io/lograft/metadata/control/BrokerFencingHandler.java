@@ -27,8 +27,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Handles the metadata commands that fence, unfence and drain brokers, and updates the leaders and ISRs of their
- * partitions. It also stores a broker's Kafka addresses.
+ * Handles the metadata commands that fence, unfence and drain brokers (a drain takes a running broker out of all
+ * leaderships and ISRs), and updates the leaders and ISRs of their partitions. It also stores a broker's Kafka
+ * addresses.
  */
 final class BrokerFencingHandler {
     private BrokerFencingHandler() {}

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles the metadata command that registers a broker process. The broker gets a new broker epoch and loses its health
- * verdicts. Its previous registration is fenced in the same step.
+ * Handles the metadata command that registers a broker process. The broker gets a new broker epoch, and the health
+ * problems that the controller had recorded for it are cleared. Its previous registration is fenced in the same step.
  */
 final class BrokerRegistrationHandler {
     private static final int PORT_MAX = 65_535;

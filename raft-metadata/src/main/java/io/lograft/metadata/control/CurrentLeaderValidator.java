@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Checks that a request to the controller comes from the partition's current leader, by broker id, broker epoch and
- * leader epoch (R8).
+ * leader epoch (invariant R8).
  */
 final class CurrentLeaderValidator {
     private CurrentLeaderValidator() {}

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that draining a broker is safe: every partition with the broker in its ISR must keep its minimum ISR without
- * it.
+ * Checks that it is safe to drain a broker, that is, to take it out of all leaderships and ISRs. Every partition with
+ * the broker in its ISR must still have its minimum ISR size afterwards.
  */
 final class DrainSafetyChecker {
     private static final int NAMED_MAX = 5;

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Handles the metadata commands of automatic healing and balancing: replica moves, broker observations, maintenance
- * windows, stand-in voters and decommissions.
+ * Handles the metadata commands with which the controller replaces lost replicas and balances brokers (healing). The
+ * commands move replicas, record a broker's observed state, set maintenance windows, mark a quorum voter as the
+ * substitute for another, and decommission brokers.
  */
 final class HealingCommandHandler {
     private HealingCommandHandler() {}

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Stores the controller's health verdicts on brokers, and adjusts the result of every metadata command so that sick
- * replicas give up leaderships and leave ISRs where possible.
+ * Stores health verdicts in the cluster metadata, and enforces them. A verdict is the controller's diagnosis that a
+ * broker or log directory is slow or stalled. This class adjusts the result of every metadata command so that the
+ * affected replicas give up leaderships and leave ISRs where possible.
  */
 final class HealthVerdictEnforcer {
     private HealthVerdictEnforcer() {}

@@ -16,24 +16,28 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses a partition's leader and ISR in the controller, given the brokers that are currently live.
+ * Chooses a partition's leader and ISR in the controller, given the brokers that are currently live. An eligible
+ * replica is outside the ISR, but known to have every committed record. The first matching row applies:
  *
  * <pre>
- * an ISR member is live              the ISR shrinks to its live members, without draining or full ones if possible;
- *                                    the leader stays if it is among them, else the first in assignment order leads
- * else an eligible replica is live   the first in assignment order leads, alone in the ISR
- * else both sets are empty           see unflushed tails, below
- * else                               no leader; the ISR is unchanged, because all its members have every
- *                                    committed record, and the first to return leads
+ * an ISR member is live            the ISR shrinks to its live members; the leader stays if it is among them,
+ *                                  and otherwise the first in assignment order leads
+ * an eligible replica is live      the first in assignment order leads, alone in the ISR
+ * ISR and eligible set are empty   see below
+ * otherwise                        no leader; the ISR is unchanged, because all its members have every
+ *                                  committed record, and the first to return leads
  * </pre>
  *
- * <p>Unflushed tails: both sets can be empty because each member may have lost a tail that {@code flush.mode=os} had
- * not flushed. The partition then waits until all of them are live, and elects the one with the longest log. If any of
- * them lost its disk, only an operator can elect a leader.
+ * <p>The first two rows leave out replicas whose broker is draining (being taken out of service) or whose disk is full,
+ * unless no other is left.
+ *
+ * <p>The ISR and the eligible set can both be empty because each former member may have lost records that
+ * {@code flush.mode=os} had not flushed. The partition then waits until all these replicas are live, and elects the one
+ * with the longest log. If any of them lost its disk, only an operator can elect a leader.
  *
  * <p>Logs are compared by (epoch of the last record, log end). An empty log has no such epoch. If it starts above
- * offset 0, everything below was deleted, and so had been committed. It therefore ranks above a log that ends below its
- * start, and below one that ends there or later.
+ * offset 0, everything below was deleted, and so had been committed. The empty log therefore ranks above a log that
+ * ends below its start, and below one that ends there or later.
  */
 final class LeaderAndIsrSelector {
     static final Comparator<LostMember> MOST_RECORDS = Comparator.comparingInt(LostMember::lastRecordEpoch)
@@ -108,7 +112,7 @@ final class LeaderAndIsrSelector {
         }
     }
 
-    /** True where the replica can be used now. */
+    /** Returns true if the replica's broker is live, and its log directory is usable. */
     boolean isLive(ReplicaAssignment replica) {
         return image.broker(replica.broker())
                 .filter(broker -> broker.isLive() && broker.hasDirectory(replica.directory()))

@@ -13,18 +13,20 @@ import java.util.Optional;
 
 /**
  * Handles a partition leader's request to the controller to be replaced, because its disk has stalled or its ISR stays
- * too small.
+ * too small. The first case on the left that applies gives the outcome on the right. An eligible replica is outside the
+ * ISR, but has every committed record.
  *
  * <pre>
- * another ISR member is live         the first in assignment order leads; the old leader leaves the ISR if that stays
- *                                    large enough, so that it neither delays commits nor leads again before it has
- *                                    caught up and flushed
- * else an eligible replica is live   the first in assignment order leads, alone in the ISR; the others,
- *                                    including the old leader, stay or become eligible
+ * another ISR member is live         the healthiest leads; the old leader leaves the ISR if that stays large enough,
+ *                                    so that it neither delays commits nor leads again before it has caught up
+ *                                    and flushed
+ * else an eligible replica is live   the healthiest leads, alone in the ISR; the others, including the old leader,
+ *                                    stay or become eligible
  * else                               refused
  * </pre>
  *
- * <p>Draining brokers, and replicas that are sicker than the leader, are never chosen.
+ * <p>Among equally healthy replicas, the first in assignment order leads. A replica is never chosen if its broker is
+ * being drained of leaderships, or if it still shows symptoms and the controller rates it less healthy than the leader.
  */
 final class LeadershipTransferHandler {
     private final ClusterImage image;

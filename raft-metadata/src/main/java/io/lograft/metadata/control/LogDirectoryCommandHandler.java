@@ -22,8 +22,8 @@ import java.util.Set;
  * Handles the metadata commands with which a broker reports failed or full log directories, and assigns replicas to
  * directories.
  *
- * <p>A broker uses a directory for a replica only after the metadata record that assignment. So a replica never has
- * records elsewhere, and a replica whose directory is gone is never mistaken for a new, empty one.
+ * <p>A broker uses a directory for a replica only after that assignment is stored in the cluster metadata. So a replica
+ * never has records elsewhere, and a replica whose directory is gone is never mistaken for a new, empty one.
  */
 final class LogDirectoryCommandHandler {
     private final BrokerImage broker;

@@ -17,9 +17,9 @@ import java.util.stream.LongStream;
  * Turns a metadata backup into an image from which a new quorum can safely start. The cluster may have changed in any
  * way since the backup, so epochs, indexes and producer ids jump ahead, and no ISR is trusted.
  *
- * <p>Each broker then finds its log directories older than its last registration. So it reports the end of each log,
- * and leaves the ISRs. Partitions have no leader until an operator's unclean election picks the replica with the
- * longest log.
+ * <p>Because the epochs have jumped, each broker's log directories look older than its last registration. So the broker
+ * treats its logs as out of date, reports the end of each log, and leaves the ISRs. Partitions have no leader until an
+ * operator's unclean election picks the replica with the longest log.
  */
 public final class MetadataImageRestorer {
     /** The start of 2020. Seconds since then fit into an epoch until 2088. */

@@ -21,8 +21,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Handles the metadata commands for the steps of a mirror's promotion or failover. A step and its changes to topic
- * links are one log entry, so either all topics of an attempt become writable or none does.
+ * Handles the metadata commands for the steps of a mirror's promotion or failover, which make mirrored topics writable.
+ * A step is stored in one metadata log entry, together with any changes that it makes to the topics' mirroring states.
+ * So either all topics of an attempt become writable, or none does.
  */
 final class MirrorChangeOverHandler {
     private static final MetadataCommandResult NOTHING_TO_DO =

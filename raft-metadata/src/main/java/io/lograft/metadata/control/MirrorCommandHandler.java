@@ -30,7 +30,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Handles the metadata commands that create, change and delete mirrors and the links of their topics. */
+/**
+ * Handles the metadata commands that create, change and delete mirrors and topic links. A link ties a local topic to
+ * the mirror that copies records into it.
+ */
 public final class MirrorCommandHandler {
     /** Each mirror takes a thread on each broker. */
     public static final int MIRRORS_MAX = 32;

@@ -43,7 +43,7 @@ public final class MissingReplicaPlanner {
                 : TopicGrowth.NONE;
     }
 
-    /** True where {@link MetadataCommand.AddMissingReplicas} would change something. */
+    /** Returns true if {@link MetadataCommand.AddMissingReplicas} would change the metadata. */
     public static boolean isDue(ClusterImage image) {
         return !decide(image).records().isEmpty();
     }

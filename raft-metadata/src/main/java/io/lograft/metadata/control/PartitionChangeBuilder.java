@@ -19,12 +19,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Builds the next metadata state of a partition (replicas, leader and ISR), like Kafka's class of the same name. Used
- * once, by one thread.
+ * Builds the next metadata state of a partition (replicas, leader and ISR), like Kafka's class of the same name. An
+ * instance builds one change, and is not thread-safe.
  *
- * <p>It maintains the invariants of every change. Broker lists are in assignment order. Replicas that leave the ISR are
- * eligible if the ISR ends up below its minimum. An election bumps the leader epoch, and any change bumps the partition
- * epoch.
+ * <p>It maintains the invariants of every change. Broker lists are in assignment order. Replicas that leave the ISR
+ * become eligible leader replicas if the ISR ends up below its minimum. An election bumps the leader epoch, and any
+ * change bumps the partition epoch.
  */
 final class PartitionChangeBuilder {
     private final TopicImage topic;

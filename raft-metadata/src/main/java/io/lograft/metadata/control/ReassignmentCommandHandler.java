@@ -31,13 +31,14 @@ import java.util.Optional;
  *     └──────────cancel──────────┘        └────────────────┘
  * </pre>
  *
- * <p>Added replicas start outside the ISR and the eligible set, and join the ISR when their leader proposes it.
- * Whichever command brings the last one in sync also completes the reassignment
+ * <p>Added replicas start outside the ISR and the set of eligible leader replicas, and join the ISR when their leader
+ * proposes it. Whichever command brings the last one in sync also completes the reassignment
  * ({@link LeaderAndIsrSelector#reconcile}).
  *
- * <p>Dropping the added replicas of an abandoned target must leave at least one replica in sync. The in-sync and
- * eligible replicas together must not fall below the minimum ISR, or below their current number if that is lower.
- * Eligible replicas count because they are the other copies while the ISR is below its minimum.
+ * <p>Cancelling drops the added replicas, and redirecting drops those of them that are not in the new target. That must
+ * leave at least one replica in sync. The in-sync and eligible replicas together must not fall below the minimum ISR,
+ * or below their current number if that is lower. Eligible replicas count because they also hold every committed record
+ * while the ISR is below its minimum.
  */
 final class ReassignmentCommandHandler {
     private final ClusterImage image;
@@ -236,7 +237,7 @@ final class ReassignmentCommandHandler {
             return next.stream().anyMatch(replica -> replica.broker().equals(broker));
         }
 
-        /** True if all in-sync, eligible and lost members are kept. */
+        /** Returns true if the change keeps all of the partition's in-sync, eligible and lost replicas. */
         boolean isHarmless() {
             return partition.isr().stream().allMatch(this::isKept)
                     && partition.eligible().stream().allMatch(this::isKept)

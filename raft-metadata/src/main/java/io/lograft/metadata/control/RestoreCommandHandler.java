@@ -230,7 +230,7 @@ public final class RestoreCommandHandler {
         return whyNotEmpty(image);
     }
 
-    /** Empty for a cluster in which a restore may begin. */
+    /** Returns the reason why the cluster is not empty enough to be restored, or no value if a restore may begin. */
     public static Optional<String> whyNotEmpty(ClusterImage image) {
         List<String> topics = image.topics().stream()
                 .filter(topic -> !topic.internal())
@@ -272,7 +272,7 @@ public final class RestoreCommandHandler {
         return new MetadataCommandResult(records, MetadataCommandReply.OK);
     }
 
-    /** True unless the topic exists here, or is among the deleted ones. */
+    /** Returns true if the id belongs to neither an existing nor a deleted topic of this cluster. */
     public static boolean isNew(ClusterImage image, TopicId topic) {
         return image.topic(topic).isEmpty() && !image.remote().deletedTopics().containsKey(topic);
     }

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * After metadata are restored from a backup ({@link MetadataImageRestorer}), adds the replicas that have moved to
- * another broker or disk since that backup. They are listed next to the old replicas until the partition's election,
- * which keeps the best ones, up to the original replication factor. Pure.
+ * another broker or disk since that backup. A partition lists both its old and its added replicas until its leader
+ * election, which keeps the best replicas, up to the original replication factor. Pure.
  */
 public final class RestoredReplicaAdopter {
     private RestoredReplicaAdopter() {}

@@ -10,15 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Decides how the health verdicts on brokers change one partition's leader and ISR.
+ * Decides how one partition's leader and ISR change when the controller has diagnosed brokers as sick: running, but
+ * slow or stalled.
  *
- * <ul>
- *   <li>The ISR keeps all healthy members, plus the healthiest others if it needs them to reach its minimum.
- *   <li>A sick leader is replaced by a healthier replica that is in sync or eligible.
- * </ul>
+ * <p>The ISR keeps all healthy members, plus the least sick members if it needs them to reach its minimum size. A sick
+ * leader is replaced by a healthier replica that is in sync, or otherwise known to have every committed record.
  *
- * <p>So a verdict never leaves a partition without a leader or takes it below its minimum ISR, and each leader has
- * every committed record (P1, P6).
+ * <p>So a diagnosis never leaves a partition without a leader or takes it below its minimum ISR, and each leader has
+ * every committed record (invariants P1, P6).
  */
 public record SickReplicaPolicy(ClusterImage image, PartitionImage partition) {
 
@@ -49,7 +48,10 @@ public record SickReplicaPolicy(ClusterImage image, PartitionImage partition) {
         return draft.build();
     }
 
-    /** True if the ISR would keep the replica: it is healthy, or fewer others than the minimum are at least as fit. */
+    /**
+     * Returns true if the replica may stay in the ISR: either it is healthy, or fewer than {@code minimum} other
+     * members are at least as healthy as it is.
+     */
     public boolean mayBeInSync(BrokerId replica, int minimum) {
         return isHealthy(replica)
                 || partition.isr().stream()

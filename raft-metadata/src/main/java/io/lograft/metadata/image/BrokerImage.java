@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The immutable metadata of a registered broker. {@link BrokerRecord} describes the components. */
+/** The immutable metadata of a registered broker. Its fields are documented in {@link BrokerRecord}. */
 public record BrokerImage(
         BrokerId id,
         long epoch,
@@ -144,7 +144,7 @@ public record BrokerImage(
                 healing.with(new HealingState.Observed(fenced ? downSinceMs : 0, offline, isFilling, obstacle)));
     }
 
-    /** True while it is being decommissioned or replaced. */
+    /** Returns true while the broker is being decommissioned or replaced. */
     public boolean isRetiring() {
         return healing.retirement().isPresent();
     }
@@ -158,12 +158,15 @@ public record BrokerImage(
         return !fenced;
     }
 
-    /** True where it may get new replicas, join in-sync sets and take over leadership. */
+    /** Returns true if the broker may get new replicas, join ISRs and become a leader. */
     public boolean isAvailable() {
         return !fenced && !draining;
     }
 
-    /** True after an orderly stop: it was drained first, then left. */
+    /**
+     * Returns true if the broker had a controlled shutdown: it left its leaderships and ISRs first, and was then
+     * fenced.
+     */
     public boolean isCleanlyStopped() {
         return fenced && draining;
     }
@@ -176,7 +179,7 @@ public record BrokerImage(
         return directories.isUsable(directory);
     }
 
-    /** True where its replica in that directory may join an in-sync set and take over leadership. */
+    /** Returns true if the broker's replicas in this log directory may join ISRs and become leaders. */
     public boolean isAvailable(DirectoryId directory) {
         return isAvailable() && directories.isUsable(directory) && directories.hasRoom(directory);
     }

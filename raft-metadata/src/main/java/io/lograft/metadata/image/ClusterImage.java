@@ -168,7 +168,7 @@ public final class ClusterImage {
         return settings(SettingsOwner.broker(broker)).getOrDefault(OperationsSettingTable.RACK.key(), "");
     }
 
-    /** True for a node with {@code process.roles=controller}, which gets no replicas. */
+    /** Returns true for a node with {@code process.roles=controller}, which gets no replicas. */
     public boolean isControllerOnly(BrokerId broker) {
         return NetworkSettingTable.CONTROLLER_ONLY.equals(
                 settings(SettingsOwner.broker(broker)).get(NetworkSettingTable.ROLES.key()));
@@ -212,7 +212,7 @@ public final class ClusterImage {
                                 || remote.deletedTopics().get(id).topic().restoredEpoch() > leaderEpoch));
     }
 
-    /** True for a deleted topic that a restore brings back with every acknowledged record. */
+    /** Returns true if restoring this deleted topic would bring back every acknowledged record. */
     public boolean isRestorableWithoutLoss(TopicId id) {
         return remote.isRestorable(id)
                 && (topicsById.containsKey(id) || remote.deletedTopics().get(id).hasAllTails());

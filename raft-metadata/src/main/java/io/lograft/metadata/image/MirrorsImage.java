@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;
 
-/** The part of the cluster metadata that holds mirrors, their progress, and the links of mirrored topics. Immutable. */
+/**
+ * The part of the cluster metadata that holds the mirrors of other clusters, their progress, and which mirror each
+ * mirrored topic belongs to. Immutable.
+ */
 public final class MirrorsImage {
     static final MirrorsImage NONE = new MirrorsImage(TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 

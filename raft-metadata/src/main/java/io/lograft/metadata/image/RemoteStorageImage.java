@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
- * The part of the cluster metadata about remote storage: each partition's manifest pointer, deleted topics that still
- * have objects, and the origin of a restored cluster. Immutable; any thread may read it.
+ * The part of the cluster metadata about remote storage. It records where each partition's manifest (its list of remote
+ * objects) is, which deleted topics still have objects, and which cluster this one was restored from, if any.
+ * Immutable; any thread may read it.
  */
 public final class RemoteStorageImage {
     static final RemoteStorageImage EMPTY =
@@ -58,18 +59,21 @@ public final class RemoteStorageImage {
         return deletedTopics;
     }
 
-    /** True for a deleted topic whose objects are all kept. */
+    /** Returns true if the topic is deleted, but all its objects are still kept in remote storage. */
     public boolean isRestorable(TopicId topic) {
         DeletedTopicRecord deleted = deletedTopics.get(topic);
         return deleted != null && !deleted.isPurging();
     }
 
-    /** Empty unless this cluster was restored from the backup of another. */
+    /**
+     * Returns the record of this cluster's restore from another cluster's backup, or empty if there was no such
+     * restore.
+     */
     public Optional<OriginRecord> origin() {
         return origin;
     }
 
-    /** True from the beginning of a cluster's restore until it is complete. */
+    /** Returns true if this cluster's restore from a backup has begun and is not complete. */
     public boolean isBeingRestored() {
         return origin.isPresent() && !origin.get().isComplete();
     }

@@ -51,7 +51,10 @@ public record TopicImage(
                 id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch, restoredMs);
     }
 
-    /** True for a deleted topic that still has its replicas; see {@link SealedNames}. */
+    /**
+     * Returns true if the topic is deleted, but keeps its replicas until its last records are in remote storage. See
+     * {@link SealedNames}.
+     */
     public boolean isSealed() {
         return SealedNames.isSealed(name);
     }
@@ -96,7 +99,7 @@ public record TopicImage(
         return Math.min(minInsyncReplicas, replicaCount);
     }
 
-    /** True where it has a leader, but commits nothing, as its in-sync set is smaller than the minimum. */
+    /** Returns true if the partition has a leader, but cannot commit because its ISR is smaller than the minimum. */
     public boolean isBelowMinimum(PartitionImage partition) {
         return partition.hasLeader() && partition.isr().size() < effectiveMinIsr(partition);
     }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An unclean leader election, detected by comparing two metadata images so that it can be reported once. The leader was
- * neither in sync nor eligible, so committed records may be lost. This happens on an operator's command, or after a
- * power loss with {@code flush.mode=os}.
+ * An unclean leader election, detected by comparing two metadata images so that it can be reported once. The new leader
+ * was neither in the ISR nor otherwise known to have every committed record, so committed records may be lost. This
+ * happens on an operator's command, or after a power loss with {@code flush.mode=os}.
  *
  * @param topic the topic's name
  */
@@ -56,7 +56,7 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
         }
     }
 
-    /** True where the broker has a replica of the partition. */
+    /** Returns true if the broker has a replica of the partition. */
     public boolean concerns(BrokerId broker) {
         return state.isReplica(broker);
     }

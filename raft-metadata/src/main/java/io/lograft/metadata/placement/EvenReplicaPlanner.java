@@ -22,8 +22,9 @@ import java.util.function.ToIntFunction;
  * most one apart, per topic and in total. A replica moves to another rack if that evens out the brokers and the rack
  * rule allows it. All other replicas keep their broker and their position in the replica list.
  *
- * <p>A rack can always be evened out. A broker with two more replicas of a topic than another has a partition that the
- * other lacks. Once topics are even, a broker with two more in total has one more in some topic.
+ * <p>A rack can always be evened out. If broker A has two more replicas of a topic than broker B, then A has a
+ * partition that B lacks, and that replica can move. If every topic is even but A has two more in total, then A has one
+ * more in some topic, and that replica can move.
  */
 public final class EvenReplicaPlanner {
     private static final int NO_BROKER = -1;

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Spreads preferred leaders evenly over the brokers of a reassignment plan. It only reorders replica lists, so no data
- * moves. It balances each topic first, and then all topics together without undoing that. Leader counts end up at most
- * one apart, if the replicas are that even. Pure; used once.
+ * moves. It balances each topic first, and then the totals while keeping each topic balanced. The brokers' leader
+ * counts end up at most one apart, if the replicas are spread evenly enough. Pure; an instance balances one plan.
  *
  * <p>A leadership moves from an overloaded broker to an underloaded one along a shortest augmenting path, as in a
  * network flow.

@@ -16,10 +16,10 @@ import java.util.Map;
  * Assigns the replicas of new partitions to live brokers, round robin, so that a topic's leader counts differ by at
  * most one.
  *
- * <p>The round starts at the broker that is the preferred leader of the fewest partitions, which also spreads many
- * small topics. The distance from leader to followers grows with each round, so that a broker does not always have the
- * same followers. A follower is skipped if another one is in a {@linkplain RackPlacementPolicy rack} with fewer
- * replicas of the partition.
+ * <p>The rotation starts at the broker that is the preferred leader of the fewest partitions, which also spreads many
+ * small topics. With each pass over the broker list, followers are taken from further behind their leader in that list,
+ * so that a broker does not always have the same followers. A candidate follower is skipped if another candidate is in
+ * a {@linkplain RackPlacementPolicy rack} with fewer replicas of the partition.
  */
 public final class TopicPlacement {
     private TopicPlacement() {}

@@ -6,23 +6,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when a voter stands for election before its election timeout, because the leader's process has ended.
+ * Decides when a voter of the metadata quorum starts a Raft election before its election timeout, because the leader's
+ * process has ended.
  *
  * <pre>
  * state       when                                             then
- * TRUSTING    a stream of the leader's appends ends            SUSPECTING: the leader's port is probed
- * SUSPECTING  the port refuses the connection                  CONVINCED: the other voters are asked for a pre-vote
+ * TRUSTING    a stream of the leader's appends ends            SUSPECTING: the voter probes the leader's port
+ * SUSPECTING  the port refuses the connection                  CONVINCED: it asks the other voters for a pre-vote
  * CONVINCED   another voter is the better successor            it waits for that voter
- *             a majority grants the pre-vote                   it stands for election
- * any         the leader is heard, or the patience is over     TRUSTING
+ *             else, a majority grants the pre-vote             it stands for election
+ * any         the leader is heard, or the suspicion times out  TRUSTING
  * </pre>
  *
- * <p>A convinced voter grants pre-votes, which Ratis would refuse for a whole election timeout after the last
- * heartbeat. So a healthy leader keeps its place unless a majority has lost its streams and finds its port closed. All
- * voters rank the successors alike, so only one of those that reach each other stands.
+ * <p>A CONVINCED voter also grants pre-votes, which Ratis would refuse for a whole election timeout after the last
+ * heartbeat. So a healthy leader is replaced only if a majority has lost its streams and finds its port closed. All
+ * voters rank the successors alike, so among voters that reach each other only one stands.
  *
- * <p>Only the time of an election is decided here. Ratis holds the election, with all of Raft's rules, and its timeout
- * still covers every case that is missed here.
+ * <p>This class decides only when an election starts. Ratis holds the election, with all of Raft's rules, and its
+ * timeout covers every case that is missed here.
  *
  * <p>Pure; times are monotonic milliseconds. Owned by: {@link EarlyRaftElectionRuntime}, under its lock.
  */

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a Raft election early when the controller's process has ended. It is the shell of {@link EarlyRaftElection}:
- * it probes the suspected leader's port, requests pre-votes, and has Ratis start the election. Thread-safe; each
- * suspicion is investigated on its own thread.
+ * Starts a Raft election before the election timeout when the controller's process has ended. {@link EarlyRaftElection}
+ * decides, and this class does the I/O: it probes the leader's TCP port, requests pre-votes, and has the Raft library
+ * (Ratis) start the election. Thread-safe; each suspected leader failure is investigated on its own thread.
  */
 final class EarlyRaftElectionRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyRaftElectionRuntime.class);

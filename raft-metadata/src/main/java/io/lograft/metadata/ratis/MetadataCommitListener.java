@@ -5,8 +5,8 @@ import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 
 /**
- * Is notified of each committed metadata change as this voter applies it, in order. It runs on the Ratis apply thread,
- * and must not block.
+ * A callback that receives each committed metadata change, in order, as this member of the Raft quorum applies it. It
+ * runs on the apply thread of Ratis (the Raft library), and must not block.
  */
 public interface MetadataCommitListener {
 

@@ -56,7 +56,7 @@ public final class MetadataFileReader {
      */
     public record StorePosition(long term, long index, long imageIndex) {}
 
-    /** True for the name of a file of the Raft log. */
+    /** Returns true if the path has the name of a Raft log file. */
     public static boolean isRaftLog(String path) {
         return NAME.matcher(nameOf(path)).matches();
     }
@@ -65,7 +65,7 @@ public final class MetadataFileReader {
         return String.valueOf(Path.of(path).getFileName());
     }
 
-    /** True where the voter appends to the file. */
+    /** Returns true if the file's name marks it as the open Raft log segment, to which the voter appends. */
     public static boolean isOpen(String path) {
         return nameOf(path).startsWith(OPEN_PREFIX);
     }
@@ -136,7 +136,7 @@ public final class MetadataFileReader {
         return new RaftEntry(entry.getTerm(), entry.getIndex(), kind, type, text);
     }
 
-    /** True for a directory of the store, or of a checkpoint. */
+    /** Returns true if the directory holds the RocksDB metadata store, or a checkpoint of that store. */
     public static boolean isStore(String directory) {
         return Path.of(directory, "CURRENT").toFile().isFile();
     }

@@ -191,7 +191,10 @@ public final class MetadataQuorum implements AutoCloseable {
         return stateMachine.image();
     }
 
-    /** True while this voter believes that it leads and is ready; another may lead already. */
+    /**
+     * Returns true while this voter believes that it is the quorum's leader and is ready. Another voter may already
+     * have taken over.
+     */
     public boolean isController() {
         return leadership.isController();
     }
@@ -346,7 +349,10 @@ public final class MetadataQuorum implements AutoCloseable {
         return raft().voters();
     }
 
-    /** False before a controller has added this broker, and once it knows that it was removed. */
+    /**
+     * Returns whether this broker is a voter: false before a controller has added it, and once it learns of its
+     * removal.
+     */
     public boolean isMember() {
         return raft().isMember();
     }

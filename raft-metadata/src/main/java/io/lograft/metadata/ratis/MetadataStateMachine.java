@@ -37,13 +37,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * The Raft state machine of the metadata quorum. For each log entry it decodes the command, decides it, writes the
- * resulting records to the store and the image, and encodes the reply. All voters reach the same state, because a
- * decision depends only on the command and the image.
+ * The Raft state machine of the metadata quorum. For each log entry it decodes the command, decides which metadata
+ * records it yields, writes them to the on-disk store and the in-memory image, and encodes the reply. All voters reach
+ * the same state, because a decision depends only on the command and the image.
  *
- * <p>After a crash, Ratis replays from the last checkpoint, and entries that the store already has are ignored. Any
- * failure means that the state is corrupt or cannot be stored. A failed entry is never skipped: nothing more is
- * applied, and the fatal handler ends the process.
+ * <p>After a crash, Ratis (the Raft library) replays from the last checkpoint, and entries that the store already has
+ * are ignored. Any failure means that the state is corrupt or cannot be stored. A failed entry is never skipped:
+ * nothing more is applied, and the fatal handler ends the process.
  *
  * <p>Ratis calls {@code apply…} and {@code takeSnapshot} on its apply thread, but {@code pause} on a network thread, so
  * the store needs a lock.

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A broker's configuration of the metadata quorum.
+ * A broker's configuration of the Raft metadata quorum.
  *
- * @param self this broker, and where its Raft server is or would be
- * @param voters as configured, in any order; this broker is among them where it is to found the quorum
- * @param dir {@code metadata.dir}
+ * @param self this broker, and the address that its Raft server has or would have as a voter
+ * @param voters the configured voters, in any order; includes this broker if it is to be one of the initial voters
+ * @param dir the value of {@code metadata.dir}
  * @param bindHost where the Raft server listens, {@code 0.0.0.0} for all interfaces
  */
 public record QuorumConfig(
@@ -77,7 +77,7 @@ public record QuorumConfig(
         return new QuorumConfig(self, voters, otherDir, bindHost, timings, limits, tls);
     }
 
-    /** True where the configuration names this broker as a voter. */
+    /** Returns true if the configuration names this broker as a voter. */
     public boolean isConfiguredVoter() {
         return voters.stream().anyMatch(voter -> voter.broker().equals(self.broker()));
     }

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A voter's metadata directory and its {@code meta.properties}. That file holds the broker id, a random directory id
- * and, once the voter belongs to a quorum, the initial voters with their directory ids. It also records that the voter
- * has voted, because Ratis would silently start over in an empty directory.
+ * and, once the voter belongs to a quorum, the initial voters with their directory ids. The file also records that the
+ * voter has voted, so that lost Raft state is noticed: Ratis, the Raft library, would silently start over in an empty
+ * directory.
  *
  * <p>Owned by: the thread that starts the voter. Any thread may read.
  */
@@ -87,7 +88,7 @@ public final class QuorumDirectory {
         this.content = content;
     }
 
-    /** True where the directory was ever used by a voter. */
+    /** Returns whether a voter has ever used the directory. */
     public static boolean isPresent(Path dir) throws IOException {
         return Files.exists(dir.resolve(FILE)) || holdsRaftGroup(dir);
     }
@@ -264,7 +265,7 @@ public final class QuorumDirectory {
         return loss;
     }
 
-    /** True where this voter was removed from its quorum. */
+    /** Returns whether this voter was removed from its quorum. */
     public boolean isRemoved() {
         return content.isRemoved();
     }

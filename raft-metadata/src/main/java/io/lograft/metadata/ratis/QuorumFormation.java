@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bootstraps the metadata quorum: decides from the other voters' reports whether a voter with an empty directory may
- * start. A quorum forms once, when all configured voters are up and empty.
+ * Bootstraps the metadata quorum: decides from the other voters' reports whether a voter with an empty metadata
+ * directory may start. A quorum forms only once, when all configured voters are up and empty.
  *
- * <p>A voter that took part finds its directory id among the initial voters that the others report. Any other empty
- * voter has lost its votes and acknowledged entries, and stays out until an operator adds it as a new voter. Each voter
- * stores one set of initial voters permanently, so two different sets can never both have a majority.
+ * <p>Afterwards, an empty voter may start only if the others list its directory id among the initial voters. If they do
+ * not, the voter has lost its votes and its acknowledged entries, and stays out until an operator adds it as a new
+ * voter. Each voter stores one set of initial voters permanently, so two different sets can never both have a majority.
  */
 public final class QuorumFormation {
     /** The prefix of the status message of a voter that waits for the others to form a new quorum. */

@@ -40,12 +40,12 @@ public record QuorumStatus(
             return AddressText.of(voter.address().host(), voter.address().raftPort());
         }
 
-        /** True if the voter has answered the leader recently, even with a refusal. */
+        /** Returns true if the voter has responded to the leader recently, even with a rejection. */
         public boolean isInContact() {
             return silentMs >= 0 && silentMs <= SILENT_MS_MAX;
         }
 
-        /** True if the voter has answered recently, and has acknowledged something to this leader. */
+        /** Returns true if the voter has responded recently, and has acknowledged a log entry to this leader. */
         public boolean isResponsive() {
             return isInContact() && matchIndex >= 0;
         }

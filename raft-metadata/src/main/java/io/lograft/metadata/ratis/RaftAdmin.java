@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends administrative requests to the local Raft server: leadership transfers, voter changes and checkpoints. Each has
- * a timeout. They are sent on the executor, because Ratis may block the caller. Thread-safe.
+ * a timeout. They are sent on a separate executor, because Ratis may block the caller. Thread-safe.
  */
 final class RaftAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAdmin.class);
@@ -79,8 +79,8 @@ final class RaftAdmin {
     }
 
     /**
-     * Makes another voter the leader. Ratis waits until that one has the whole log and takes no commands meanwhile, so
-     * the time should be short; after it the old leader goes on.
+     * Transfers the Raft leadership to another voter. Ratis accepts no commands while it waits for that voter to catch
+     * up, so the timeout should be short. After a timeout the old leader continues.
      */
     CompletableFuture<MetadataCommandReply> transferTo(Voter voter, long timeoutMs) {
         BrokerId to = voter.address().broker();

@@ -13,8 +13,8 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Sends the Ratis requests with which a follower runs for leader in an early election: pre-votes, and the start of the
- * election. The calls block. Thread-safe.
+ * Sends the requests with which a follower in the metadata quorum runs for leader before the election timeout: the
+ * pre-votes, and the request that makes the Raft library (Ratis) start the election. The calls block. Thread-safe.
  */
 record RaftElectionClient(RaftServerView raft, RaftPeerId leader, long term) {
 

@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors this voter's Raft role, and reports changes to the {@link RaftLeadershipListener}. Ratis notifications
- * arrive on several threads in any order, so each of them, and a timer, only triggers a check of the server's current
- * state.
+ * Monitors this broker's Raft role in the metadata quorum, and reports changes to the {@link RaftLeadershipListener}.
+ * Notifications from the Raft library (Ratis) arrive on several threads in any order. So a notification only triggers a
+ * check of the server's current state, as a timer also does.
  *
- * <p>It also writes the periodic no-op, triggers checkpoints, forms the cluster on the first controller, reconnects to
- * silent voters, and gives up leadership if the local disk hangs.
+ * <p>The monitor also appends a periodic no-op entry, triggers metadata checkpoints, initializes a new cluster on its
+ * first controller, reconnects to unresponsive voters, and gives up leadership if the local disk hangs.
  *
  * <p>Owned by: its own thread. Any thread may call {@link #checkSoon} and {@link #isController}.
  */

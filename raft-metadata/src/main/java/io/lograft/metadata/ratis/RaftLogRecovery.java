@@ -96,7 +96,9 @@ final class RaftLogRecovery {
         }
     }
 
-    /** True where a whole entry with a later index begins anywhere behind the damaged one. */
+    /**
+     * Returns whether an intact entry with an index above {@code lastIndex} begins anywhere after the damaged entry.
+     */
     private static boolean isFollowed(byte[] bytes, int damagedAt, long lastIndex) {
         for (int start = damagedAt + 1; start < bytes.length; start++) {
             if (mayBegin(bytes, start)) {

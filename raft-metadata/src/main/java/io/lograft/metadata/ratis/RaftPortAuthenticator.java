@@ -34,11 +34,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Secures the Raft port: it admits only brokers, and only the Raft protocol. Ratis also serves its client and admin
- * protocols there, through which any certificate from the CA could change the metadata.
+ * Secures the Raft port: it admits only brokers, and only the Raft protocol. Ratis, the Raft library, also serves its
+ * client and admin protocols there, through which the holder of any certificate from the CA could change the metadata.
  *
- * <p>The port accepts both TLS and plaintext, because Ratis connects to all voters the same way, while a quorum is
- * switched to TLS one voter at a time. Ratis shades gRPC and Netty, so the broker's own TLS classes cannot be used.
+ * <p>The port accepts both TLS and plaintext, because a quorum is switched to TLS one voter at a time, and Ratis cannot
+ * choose TLS separately for each peer. Ratis shades gRPC and Netty, so the broker's own TLS classes cannot be used.
  */
 final class RaftPortAuthenticator extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Boolean> IS_BROKER = Attributes.Key.create("is a broker");

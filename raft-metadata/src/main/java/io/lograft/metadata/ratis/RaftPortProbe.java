@@ -21,7 +21,9 @@ final class RaftPortProbe {
         }
     }
 
-    /** True if the voter's host answers that nothing listens at the port. Blocks like {@link #isReachable}. */
+    /**
+     * Returns true if the voter's host reports that nothing listens at the Raft port. Blocks like {@link #isReachable}.
+     */
     static boolean isClosed(VoterAddress voter) {
         try {
             return !connects(voter);

@@ -56,7 +56,10 @@ record RaftServerView(
         return info.isAlive() && info.isLeaderReady();
     }
 
-    /** True if this server follows that leader in that term, has a vote, and knows of no change of the voters. */
+    /**
+     * Returns true if this server is a voter that follows the given leader in the given term, and knows of no voter
+     * change in progress.
+     */
     boolean isVotingFollowerOf(RaftPeerId leader, long term) {
         DivisionInfo info = info();
         return info.isAlive()
@@ -76,7 +79,7 @@ record RaftServerView(
                 .orElse(TermIndex.INITIAL_VALUE);
     }
 
-    /** True while the log has entries that are not on this server's disk yet. */
+    /** Returns true while the Raft log has entries that are not on this server's disk yet. */
     boolean isWriting() {
         RaftLog log = division().getRaftLog();
         return log.getFlushIndex() < log.getNextIndex() - 1;
@@ -147,7 +150,10 @@ record RaftServerView(
                 voters);
     }
 
-    /** For each voter: at the leader the index that it acknowledged, elsewhere its last known commit index. */
+    /**
+     * Returns each voter's position in the Raft log. If this server leads, that is the index that the voter has
+     * acknowledged; otherwise it is the voter's last known commit index.
+     */
     private static Map<RaftPeerId, Long> matchIndexes(RaftServer.Division division) {
         Map<RaftPeerId, Long> matches = commitIndexes(division);
         DivisionInfo info = division.getInfo();

@@ -38,12 +38,12 @@ public record Voter(VoterAddress address, String directoryId) {
         return address.broker() + "-" + directoryId.substring(0, RAFT_ID_DIGITS);
     }
 
-    /** True where both are the same member, wherever it is reached. */
+    /** Returns true if both voters have the same Raft id, whatever their addresses. */
     public boolean isSameMember(Voter other) {
         return raftId().equals(other.raftId());
     }
 
-    /** True if the id, in its long or its short form, is that of this voter's directory. */
+    /** Returns true if the given id, in its long or short form, is this voter's directory id. */
     public boolean hasDirectory(String id) {
         return directoryId.regionMatches(0, id, 0, RAFT_ID_DIGITS);
     }

@@ -4,8 +4,9 @@ import java.util.List;
 
 /**
  * Lets an operator change voters' addresses by editing {@code metadata.voters}. The Raft log keeps the address with
- * which each voter joined, and only a majority could change it, so an edited entry overrides it locally. An unchanged
- * entry does not, because it may date from before its voter was replaced. Pure.
+ * which each voter joined, and only a majority could change it. So an entry that was edited since the last start
+ * overrides that address locally, also at later starts. An unedited entry creates no override, because it may be stale:
+ * its voter may have been replaced since. Pure.
  *
  * @param configured {@code metadata.voters} at the last start; empty if unknown
  * @param overrides the addresses that replace those in the Raft log

@@ -8,17 +8,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Decides when to reconnect to a silent voter of the metadata quorum. Ratis connections have no keepalive, so after a
- * network outage TCP retries only after about as long as the outage lasted, up to two minutes. A silent voter's port is
- * therefore probed repeatedly on a separate connection.
+ * network outage TCP retries only after about as long as the outage lasted, up to two minutes. A silent voter's TCP
+ * port is therefore probed repeatedly on a separate connection.
  *
- * <pre>
- * on the leader         each voter responds several times a second, and is silent since its last response
- * on another voter      silence matters only without a leader; a voter that requests a vote is not silent
+ * <ul>
+ *   <li>If the port was unreachable and is back, the policy reconnects at once.
+ *   <li>If the port stays reachable, the voter is more likely slow than disconnected, and reconnecting would make it
+ *       start over. So the policy reconnects after ten seconds, and doubles that delay each time.
+ * </ul>
  *
- * the port was unreachable and is back       reconnect at once
- * the port is reachable, the voter silent    it is more likely slow than disconnected, and would have to start over:
- *                                            reconnect after ten seconds, and double that each time
- * </pre>
+ * <p>The leader normally hears from each voter several times a second, and counts silence from the last response. On
+ * other voters, silence matters only while there is no leader, and a vote request ends it.
  *
  * <p>Pure; times are monotonic milliseconds. Owned by: leadership thread.
  */

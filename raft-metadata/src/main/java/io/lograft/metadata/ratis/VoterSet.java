@@ -28,7 +28,7 @@ public record VoterSet(long index, List<Voter> voters) {
         return voters.stream().map(Voter::toString).toList();
     }
 
-    /** True where the broker votes under this very directory. */
+    /** Returns true if the set has a voter with the same broker id and directory id. */
     public boolean has(Voter voter) {
         return voters.stream().anyMatch(voter::isSameMember);
     }

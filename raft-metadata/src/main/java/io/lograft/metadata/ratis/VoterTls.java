@@ -21,10 +21,10 @@ public interface VoterTls {
     /** Returns true if outgoing connections use TLS. It is false while some voter may not support TLS yet. */
     boolean dialsTls();
 
-    /** True while the other side of the session has a valid certificate of a broker. */
+    /** Returns whether the peer of this TLS session has a broker certificate that is currently valid. */
     boolean isBroker(SSLSession session);
 
-    /** True while some voter may dial without TLS. */
+    /** Returns whether voters may currently connect without TLS. */
     boolean admitsPlaintext();
 
     List<String> versions();

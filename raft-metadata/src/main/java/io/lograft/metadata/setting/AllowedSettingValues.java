@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
  * Parses and validates the values of a setting, like a type and validator in Kafka's {@code ConfigDef}.
  * {@link NumericSettingRange} implements it for integers.
  *
- * <p>Voters validate the settings in a command with {@link #parse}. So for a setting that is stored in the metadata,
- * every later build must accept the same texts, except those that {@link #needsKafkaParity} gates by metadata version.
+ * <p>The voters of the metadata quorum validate the settings in a metadata command with {@link #parse}, and must all
+ * reach the same result. So for a setting that is stored in the metadata, every later build must accept the same texts,
+ * except those that {@link #needsKafkaParity} gates by metadata version.
  */
 public interface AllowedSettingValues<T> {
     SettingType type();
@@ -30,17 +31,17 @@ public interface AllowedSettingValues<T> {
     /** Reads a plain value. Throws IllegalArgumentException if it is not allowed. */
     T parse(String plain);
 
-    /** True for a plain value that voters refused before metadata version 5. */
+    /** Returns true if the metadata quorum refused this normalized value before metadata version 5. */
     default boolean needsKafkaParity(String plain) {
         return false;
     }
 
-    /** True if the empty text is a value of its own. Otherwise it stands for the default. */
+    /** Returns true if the empty string is a value in its own right, and false if it stands for the default. */
     default boolean hasEmptyValue() {
         return false;
     }
 
-    /** True if {@link #plain} replaces this number with the nearest one that the broker can keep to. */
+    /** Returns true if {@link #plain} replaces the written number with the nearest number that the broker supports. */
     default boolean isAdjusted(String written, SettingUnit unit) {
         return false;
     }
@@ -83,7 +84,7 @@ public interface AllowedSettingValues<T> {
         return new OnlyValue(type, value, reason);
     }
 
-    /** True or false. */
+    /** The allowed values of a boolean setting: {@code true} and {@code false}. */
     record Flag() implements AllowedSettingValues<Boolean> {
         @Override
         public SettingType type() {

@@ -8,7 +8,10 @@ import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 import java.time.Duration;
 
-/** The settings of healing and balancing. The metadata hold them from version 6 on. */
+/**
+ * Defines the settings for the controller's automatic replica moves, which replace lost replicas, relieve full disks
+ * and balance load. The cluster metadata can store these settings from metadata version 6 on.
+ */
 public final class BalanceSettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.BALANCE);
 
@@ -42,7 +45,7 @@ public final class BalanceSettingTable {
 
     private BalanceSettingTable() {}
 
-    /** True for the broker key of one of these settings. */
+    /** Returns true if this broker configuration key is one of the balancing settings. */
     public static boolean has(String key) {
         return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
     }

@@ -6,7 +6,10 @@ import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 import java.time.Duration;
 
-/** The settings by which the controller finds sick brokers. The metadata hold them from version 7 on. */
+/**
+ * Defines the {@code health.*} settings, by which the controller detects brokers and log directories that are stalled
+ * or slow. They can be stored in the cluster metadata from metadata version 7 on.
+ */
 public final class HealthSettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.HEALTH);
 
@@ -36,7 +39,7 @@ public final class HealthSettingTable {
 
     private HealthSettingTable() {}
 
-    /** True for the broker key of one of these settings. */
+    /** Returns true if {@code key} is the broker-level key of one of the health settings. */
     public static boolean has(String key) {
         return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
     }

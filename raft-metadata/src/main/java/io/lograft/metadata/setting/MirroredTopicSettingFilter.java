@@ -20,7 +20,10 @@ public final class MirroredTopicSettingFilter {
                 && !key.equals(TopicSettingTable.FLUSH_MODE.topicKey());
     }
 
-    /** True for a setting that each cluster chooses for itself, and that outlasts a change-over. */
+    /**
+     * Returns true for a topic setting that each cluster chooses for itself: a mirror does not copy it, and it is kept
+     * after a promotion or failover.
+     */
     public static boolean isClusterLocal(String key) {
         return SettingTable.ofTopics().containsKey(key)
                 && !isCopied(key)

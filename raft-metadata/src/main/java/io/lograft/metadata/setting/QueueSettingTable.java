@@ -7,7 +7,7 @@ import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.NumericSettingRange.intsFrom;
 import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 
-/** The settings of queues, which Kafka calls share groups. */
+/** Defines the configuration settings of queues, which Kafka calls share groups. */
 public final class QueueSettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.QUEUES);
 

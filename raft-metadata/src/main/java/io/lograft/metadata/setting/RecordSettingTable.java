@@ -12,7 +12,10 @@ import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 import io.lograft.record.RecordBatch;
 import java.time.Duration;
 
-/** The settings that say which records a leader accepts, and how it stores them. */
+/**
+ * Defines the broker and topic settings that control which produced records a leader accepts and how it stores them,
+ * such as batch size, timestamps and compression.
+ */
 public final class RecordSettingTable {
     /** A value of {@link #TIMESTAMP_TYPE}. */
     public static final String LOG_APPEND_TIME = "LogAppendTime";

@@ -8,7 +8,7 @@ import static io.lograft.metadata.setting.Setting.Change.ONLY_AT_RUN_TIME;
 
 import java.time.Duration;
 
-/** The settings of replication, fencing and leadership. */
+/** Defines the settings of replication, broker fencing and leadership. */
 public final class ReplicationSettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.REPLICATION);
 

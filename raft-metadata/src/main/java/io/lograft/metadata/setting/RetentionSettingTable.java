@@ -12,7 +12,7 @@ import static io.lograft.metadata.setting.SettingSectionBuilder.DAY_MS;
 import java.time.Duration;
 import java.util.Set;
 
-/** The settings of retention and compaction. */
+/** Defines the settings of log retention and compaction. */
 public final class RetentionSettingTable {
     /** The {@link #CLEANUP_POLICY} value that enables retention. */
     public static final String DELETE = "delete";

@@ -11,7 +11,8 @@ import java.util.function.Function;
  *
  * @param defaultText the default in plain form; empty if there is none, or if it is derived from other settings
  * @param change when a new value for a broker takes effect
- * @param isNewInMetadata true if storing it as a topic, group or announced setting needs metadata version 5
+ * @param isNewInMetadata true if metadata version 5 is needed to store it for a topic or a group, or for a broker to
+ *     publish its own value in the metadata
  * @param description full sentences, for users
  */
 public record Setting<T>(
@@ -54,12 +55,12 @@ public record Setting<T>(
         return keys.topic();
     }
 
-    /** True if a broker's configuration may have it. */
+    /** Returns true if this setting may appear in a broker's configuration file. */
     public boolean isInFile() {
         return !keys.broker().isEmpty() && change != Change.ONLY_AT_RUN_TIME;
     }
 
-    /** True if an administrator can change the broker key while brokers run. */
+    /** Returns true if an administrator can change this setting at the broker level while brokers run. */
     public boolean changesAtRunTime() {
         return change != Change.AT_START && !isAnnounced();
     }
@@ -92,7 +93,7 @@ public record Setting<T>(
         return values.parse(plain(written));
     }
 
-    /** True if an allowed value is replaced with the nearest one that the broker can keep to. */
+    /** Returns true if this value is allowed, but is replaced with the nearest one that the broker supports. */
     public boolean isAdjusted(String written) {
         return values.isAdjusted(written.strip(), unit());
     }

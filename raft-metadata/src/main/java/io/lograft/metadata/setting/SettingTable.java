@@ -10,15 +10,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The definitions of all broker, topic and group settings, like Kafka's {@code ConfigDef}, in the order of the settings
- * reference.
+ * The definitions of all broker, topic and group settings, like Kafka's {@code ConfigDef}, in the order in which the
+ * documentation lists them.
  *
  * <p>Each {@link SettingSection} has its own table, such as {@link QueueSettingTable}. This class joins those tables,
  * and finds a setting by its key.
  *
- * <p>Voters of different builds must decide a command identically. So adding a topic key, a group key or a dynamic
- * setting, or widening the range of one, needs a new metadata version. {@code StoredSettingsTest} records what the
- * released versions accept.
+ * <p>All voters of the metadata quorum must accept or refuse a change of settings identically, even if they run
+ * different releases. So adding a topic key, a group key or a dynamic setting, or widening the range of one, needs a
+ * new metadata version. {@code StoredSettingsTest} records what the released versions accept.
  */
 public final class SettingTable {
     private static final List<Setting<?>> TABLE = Stream.of(SettingSection.values())

@@ -6,9 +6,9 @@ import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 /**
- * Defines the topic policy settings, which restrict the topics that clients may create or change. The metadata store
- * them since version 7. Voters accept any text as a pattern or a list of rules, so that their decision depends on no
- * library. The broker that receives a request parses it.
+ * Defines the topic policy settings, which restrict the topics that clients may create or change. They are stored in
+ * the cluster metadata since metadata version 7. The metadata quorum accepts their patterns and rule lists unparsed, so
+ * that its decisions depend on no library. The broker that receives a client's request parses them instead.
  */
 public final class TopicPolicySettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.POLICIES);
@@ -50,7 +50,7 @@ public final class TopicPolicySettingTable {
 
     private TopicPolicySettingTable() {}
 
-    /** True for the broker key of one of these settings. */
+    /** Returns true if this is the broker-level key of a topic policy setting. */
     public static boolean has(String key) {
         return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
     }

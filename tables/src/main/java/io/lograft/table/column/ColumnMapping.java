@@ -12,8 +12,8 @@ import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
 /**
- * Maps decoded values of one type to rows of one version of an Iceberg table's schema, and lists the schema changes
- * that this needs.
+ * Maps decoded record values of one type to the columns of an Iceberg table, for one version of the table's schema. It
+ * also lists the schema changes that the table needs to hold such values.
  */
 public final class ColumnMapping {
     private final List<ColumnChange> changes = new ArrayList<>();

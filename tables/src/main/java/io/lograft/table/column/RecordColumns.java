@@ -55,7 +55,7 @@ public final class RecordColumns {
 
     private RecordColumns() {}
 
-    /** True if no field of a value may have this name, which is in lower case. */
+    /** Returns true if this lower-case column name is reserved, so that no field of a record's value may use it. */
     static boolean isReserved(String name) {
         return NAMES.contains(name) || MetadataColumns.isMetadataColumn(name);
     }

@@ -15,9 +15,10 @@ import org.apache.iceberg.types.Types.NestedField;
 /**
  * Chooses the Iceberg column name for each field of one struct in a record schema.
  *
- * <p>A field takes the first of the names {@code amount}, {@code amount__double}, {@code amount__double_2} and so on
- * that is free, or whose column can hold it. A column's comment says which Protobuf field it began with, and whether it
- * has JSON text. So the table alone determines the choice, and every worker makes the same.
+ * <p>A field such as {@code amount} takes the first of the names {@code amount}, {@code amount__double},
+ * {@code amount__double_2} and so on that is free, or whose column can hold the field's type. A column's comment
+ * records the Protobuf field for which the column was created, and whether it holds JSON text. So the table alone
+ * determines the choice, and every process that writes the table chooses the same names.
  */
 final class TableColumnNameResolver {
     private static final String JSON_DOC = "JSON text";

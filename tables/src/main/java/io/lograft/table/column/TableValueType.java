@@ -5,9 +5,9 @@ import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
 /**
- * The format-independent type of a record value that is decoded for an Iceberg table. Every value may be null. A scalar
- * has the class that Iceberg's generic records use, a struct is an array in field order, and the others are a List and
- * a Map.
+ * The format-independent type of a record value that is decoded for an Iceberg table. Every value may be null. In Java,
+ * a scalar has the class that Iceberg's generic records use, a struct is an array in field order, and lists and maps
+ * are a {@code List} and a {@code Map}.
  */
 public sealed interface TableValueType {
     Scalar BOOLEAN = new Scalar(Types.BooleanType.get());

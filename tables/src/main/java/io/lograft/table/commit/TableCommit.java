@@ -3,7 +3,8 @@ package io.lograft.table.commit;
 import java.util.List;
 
 /**
- * The change of source offsets that is committed to an Iceberg table together with a round's rows.
+ * An Iceberg table's offsets in its source topic before and after one commit. The new offsets are committed together
+ * with the new rows.
  *
  * @param notes what the rows do not show, such as records that were skipped
  */

@@ -10,12 +10,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The pure core of an Iceberg table's exactly-once commits. It decides where each round starts reading, and which
- * offsets it commits. Owned by: the table's thread.
+ * The pure state machine that makes the commits of a topic's records to an Iceberg table exactly-once. Records are
+ * read, written and committed in rounds, and this class decides where each round starts reading and which offsets it
+ * commits. Owned by: the table's thread.
  *
- * <p>A round is {@link #begin}, any number of {@link #reached} and {@link #diverged}, and {@link #end}. The core never
- * learns a commit's result. Whether it succeeded, was rejected, timed out, or was confirmed and then lost, the next
- * round starts at the position stored in the table.
+ * <p>A round calls {@link #begin}, then {@link #reached} and {@link #diverged} any number of times, and then
+ * {@link #end}. This class never learns a commit's result. Whether the commit succeeded, was rejected, timed out, or
+ * was confirmed and then lost, the next round starts at the position stored in the table.
  */
 public final class TableCommitCore {
     /** How a round begins. */

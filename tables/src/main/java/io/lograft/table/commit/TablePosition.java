@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The source offsets up to which an Iceberg table has records. It is stored in the table as JSON, with an offset and a
- * leader epoch for each partition:
+ * The offsets up to which a topic's records are committed to an Iceberg table. They are stored in the table as JSON,
+ * with an offset and a leader epoch for each partition:
  *
  * <pre>{"version":1,"cluster":"…","topic":"…","errorRows":0,"offsets":{"0":[150,3],"1":[0,-1]}}</pre>
  *
- * @param marks empty until the first commit
+ * @param marks the offset and leader epoch of each partition; empty until the first commit
  * @param errorRows how many of the rows have an error
- * @param former the last marks in the topics that the table was written from before, by topic id, the oldest first. A
- *     restore may bring such a topic back. They are stored as {@code "former":{"…":{"0":[150,3]}}}
+ * @param former the last offsets in the table's earlier source topics, by topic id, the oldest first. A restore may
+ *     bring such a topic back. These offsets are stored as {@code "former":{"…":{"0":[150,3]}}}
  */
 public record TablePosition(
         TableSourceTopicId origin,

@@ -1,8 +1,8 @@
 package io.lograft.table.commit;
 
 /**
- * Identifies an Iceberg table's source topic by cluster id and topic id, because offsets are valid only there. A
- * recreated topic has another id, and so has a restored cluster.
+ * Identifies an Iceberg table's source topic by cluster id and topic id, because the table's stored offsets are valid
+ * only for that exact topic. A recreated topic has a new topic id, and a restored cluster has a new cluster id.
  */
 public record TableSourceTopicId(String clusterId, String topicId) {
     @Override

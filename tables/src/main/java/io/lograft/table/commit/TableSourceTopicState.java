@@ -6,9 +6,10 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * The identity and log offsets of an Iceberg table's source topic at the start of a round.
+ * The identity and log offsets of an Iceberg table's source topic at the start of a round of copying records into the
+ * table.
  *
- * @param logs by the numbers of the partitions whose leaders have answered
+ * @param logs the log offsets by partition number, for the partitions whose leaders have responded
  */
 public record TableSourceTopicState(TableSourceTopicId origin, int partitionCount, Map<Integer, Log> logs) {
     /**

@@ -98,7 +98,10 @@ final class AvroScalars {
         return new AvroFieldDecoder(TableValueType.BINARY, in -> ByteBuffer.wrap(bytes(type, in)));
     }
 
-    /** Empty for other types, and for a scale that no column has. */
+    /**
+     * Returns the scale of an Avro decimal type. Returns empty for other types, and for a scale that no Iceberg column
+     * supports.
+     */
     private static OptionalInt decimalScale(Schema type) {
         Object scale = null;
         if ("decimal".equals(type.getProp("logicalType"))) {

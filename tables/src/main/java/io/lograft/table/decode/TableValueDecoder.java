@@ -127,7 +127,10 @@ public final class TableValueDecoder {
         }
     }
 
-    /** Null if the schema is missing or unusable, with the reason in {@link #unusable}. */
+    /**
+     * Fetches a schema from the registry, and returns and caches a decoder for it. Returns null if the schema is
+     * missing or unusable, with the reason in {@link #unusable}.
+     */
     private PayloadReader fetch(Key key, SchemaEnvelope envelope) throws IOException {
         try {
             PayloadReader reader = compiled(registry.byId(envelope, KeyOrValue.VALUE.subject(key.topic()))

@@ -8,8 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of an Iceberg data file that a worker has written: {@code lograft-TABLE-MILLISECONDS-RANDOM.parquet}.
- * Maintenance touches no file with another name, and none of another table in the same folder.
+ * The name of an Iceberg data file that {@code table run} has written:
+ * {@code lograft-TABLE-MILLISECONDS-RANDOM.parquet}. Table maintenance touches only files named this way for its own
+ * table, even if several tables share a folder.
  */
 record IcebergDataFileName(UUID table, Instant written) {
     static final String PREFIX = "lograft-";
@@ -23,7 +24,7 @@ record IcebergDataFileName(UUID table, Instant written) {
     private static final Pattern NAME =
             Pattern.compile(PREFIX + "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})-(\\d{1,15})-.*");
 
-    /** Empty for a file of another program. */
+    /** Parses the name of a data file from its URL, or returns empty if another program wrote the file. */
     static Optional<IcebergDataFileName> of(String url) {
         Matcher parts = NAME.matcher(lastPartOf(url));
         return parts.matches()

@@ -15,8 +15,8 @@ import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.io.SeekableInputStream;
 
 /**
- * Iceberg's {@code FileIO} on top of a {@link TableFileStore}. Files are read and written whole, so the worker needs no
- * temporary directory.
+ * Iceberg's {@code FileIO} on top of a {@link TableFileStore}. Files are read and written whole, so writing a table
+ * needs no temporary directory.
  *
  * <p>Iceberg deletes the manifests of a commit that it believes was rejected. But a retry after a lost response is
  * rejected too, although the commit succeeded. So deletions are deferred until {@link #deleteRequested}.

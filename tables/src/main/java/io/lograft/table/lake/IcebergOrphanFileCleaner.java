@@ -14,8 +14,8 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.io.CloseableIterable;
 
 /**
- * Deletes the workers' old data files that no Iceberg snapshot references: those that were merged, and those of
- * rejected commits.
+ * Deletes old data files that Lograft wrote for an Iceberg table and that no snapshot references. Such files are left
+ * over when files are merged, or when a commit is rejected.
  */
 final class IcebergOrphanFileCleaner {
     /** In a larger table, each sweep looks at a random part. */

@@ -25,8 +25,9 @@ import org.apache.iceberg.io.LocationProvider;
  * {@code metadata/vN.metadata.json} wins commit N. Readers find the newest version in
  * {@code metadata/version-hint.text}.
  *
- * <p>Old versions are deleted, so a writer that was frozen can create one of them again. Therefore the newest version
- * is found by listing, and a commit counts as made only if it is the newest afterwards.
+ * <p>Old version files are deleted, so a writer that was paused for long could recreate one and seem to win. Therefore
+ * writers find the newest version by listing the files, and a commit succeeds only if its version is the newest
+ * afterwards.
  */
 final class IcebergPathTableOperations implements TableOperations {
     static final int VERSIONS_KEPT = 100;

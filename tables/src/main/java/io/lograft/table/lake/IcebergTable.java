@@ -30,12 +30,12 @@ import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.util.SnapshotUtil;
 
 /**
- * An Iceberg table as one round has loaded it. It commits data files atomically with the table's position, which is its
- * source offsets.
+ * An Iceberg table that a topic is exported to, as loaded for one round of writing. It commits data files atomically
+ * with the table's position: the topic offsets up to which records are exported.
  *
- * <p>The position is stored twice in each commit. The copy in the snapshot follows a rollback. The copy in the table's
- * properties is for the case that another program has rewritten the files, and has expired all snapshots of the
- * workers.
+ * <p>Each commit stores the position twice. The copy in the Iceberg snapshot is rolled back together with the table.
+ * The copy in the table properties survives if another program rewrites the files, and expires all snapshots that
+ * Lograft wrote.
  */
 public final class IcebergTable {
     static final String POSITION = "lograft.position";

@@ -17,8 +17,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Stores the files of Iceberg tables in a file system, which must support hard links. Iceberg's URLs are not
- * percent-encoded.
+ * Stores the files of Iceberg tables in a file system, which must support hard links. File locations are URLs as
+ * Iceberg writes them, without percent-encoding.
  */
 public final class LocalTableFileStore implements TableFileStore {
     @Override

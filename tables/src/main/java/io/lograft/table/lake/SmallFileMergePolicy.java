@@ -5,7 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Chooses which small data files in one day of an Iceberg table are merged. Pure. */
+/**
+ * Chooses which small data files of an Iceberg table are merged, among the files that hold the same day's rows. Pure.
+ */
 final class SmallFileMergePolicy {
     /** Larger files are left alone. A file is read into memory whole. */
     static final long SMALL_BYTES = 16 << 20;

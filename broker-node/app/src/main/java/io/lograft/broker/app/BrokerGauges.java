@@ -16,7 +16,10 @@ import io.lograft.metadata.ratis.MetadataQuorum;
 import java.io.File;
 import java.nio.file.Path;
 
-/** Registers the broker's gauges for partitions, storage, the scrub and metadata. They are evaluated at each scrape. */
+/**
+ * Registers the broker's gauges for partitions, storage, metadata and the scrub (the background verification of stored
+ * batches). The gauges are evaluated whenever metrics are scraped.
+ */
 record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession session) {
 
     void ofPartitions(PartitionRegistry registry) {

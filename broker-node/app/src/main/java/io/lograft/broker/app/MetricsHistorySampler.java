@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Triggers one sample of the broker's metrics history in each time step, on a virtual thread. Owned by: the metadata
- * loop.
+ * Periodically triggers a sample for the broker's metrics history. Each sample is taken on a virtual thread. Owned by:
+ * the metadata loop.
  */
 final class MetricsHistorySampler {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsHistorySampler.class);

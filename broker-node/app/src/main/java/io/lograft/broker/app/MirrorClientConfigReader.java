@@ -15,8 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the {@code client.properties} of a mirror's source. A user chooses the name, so only files directly in {@code
- * mirror.config.dir} can be named, and no message shows their content.
+ * Reads the {@code client.properties} file with which a mirror connects to its source cluster. The file name comes from
+ * a user, who must not gain access to the broker's files. So only files directly in {@code mirror.config.dir} are
+ * allowed, and error messages never show their content.
  */
 public record MirrorClientConfigReader(Optional<String> directory) {
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,199}");

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Plans replica moves for the controller's healing rounds, for {@code cluster rebalance} and for {@code broker
- * decommission}.
+ * Plans replica moves for {@code cluster rebalance}, for {@code broker decommission}, and for healing, in which the
+ * controller replaces lost replicas, relieves full disks and fills new brokers.
  */
 public final class BalancePlanner {
     /** For a plan that a command makes by itself. No broker is waited for, and the sizes of disks are not known. */

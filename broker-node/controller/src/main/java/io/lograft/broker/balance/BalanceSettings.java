@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The settings of healing and balancing, and the times and limits that follow from them.
+ * The settings for the controller's automatic replica moves, which replace lost replicas, relieve full disks and
+ * balance brokers. It also derives timeouts and limits from these settings.
  *
- * @param diskPercent replicas leave a disk that is fuller
+ * @param diskPercent the disk usage above which replicas are moved off a disk
  */
 public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long copyBytesPerSecond) {
     private static final long GRACE_PERIOD_MS_MAX = 120_000;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The findings and decisions of one balancer round, for operators.
+ * Shows operators what the controller's replica balancer found and decided in one of its periodic rounds.
  *
  * @param notes messages about the whole cluster
  * @param brokers the brokers that are not in their normal state

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Heals and balances the cluster for one term of one controller. Each round takes the metadata and the time, and returns
- * what to do. Times are milliseconds since 1970. For one thread.
+ * Plans the controller's automatic replica moves, which replace lost replicas, relieve full disks and balance the
+ * brokers. An instance lives for one term of one controller. Each planning round takes the metadata and the time, and
+ * returns the actions to execute. Times are milliseconds since 1970. Not thread-safe.
  */
 public final class Balancer {
     /** Rounds that are further apart mean that the clock has jumped or the machine has slept. */
@@ -28,10 +29,10 @@ public final class Balancer {
     /** Why the last change of the voters failed; empty if it succeeded. */
     private Optional<String> voterFailure = Optional.empty();
 
-    /** What to do, in this order, and what to tell operators. */
+    /** The result of one planning round: the actions to execute in order, and the status to show to operators. */
     public record Round(List<BalanceEffect> effects, BalanceStatus status) {}
 
-    /** For a controller that was elected at this time. */
+    /** Creates the balancer of a controller that was elected at {@code nowMs}. */
     public Balancer(long nowMs) {
         memory = new BalancerObservations(nowMs);
         lastMs = nowMs;

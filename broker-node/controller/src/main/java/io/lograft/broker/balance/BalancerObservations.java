@@ -112,7 +112,9 @@ final class BalancerObservations {
         return relieved;
     }
 
-    /** True from when the load was found uneven until it is as even as it gets. */
+    /**
+     * Returns true from when the balancer finds the brokers' load uneven until it cannot even the load out any further.
+     */
     boolean isRebalancing() {
         return isRebalancing;
     }

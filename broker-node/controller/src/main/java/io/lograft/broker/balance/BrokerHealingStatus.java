@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The healing status of a broker that is down, in maintenance, retiring, being filled or standing in for a voter, as
- * shown to operators.
+ * Shows operators what the controller's automatic replica moves (healing) mean for one broker. It exists for a broker
+ * that is down, in maintenance, retiring, being filled with replicas, or replacing a voter of the metadata quorum.
  *
  * @param downSinceMs 0 for a live broker
- * @param deadAtMs the time from which it counts as dead; 0 for a live broker
- * @param text what will happen to it and when, as a sentence without its subject
+ * @param deadAtMs the time from which the broker counts as dead; 0 for a live broker
+ * @param text what will happen to the broker and when, as a sentence without its subject
  */
 public record BrokerHealingStatus(BrokerId broker, long downSinceMs, long deadAtMs, HealingState state, String text) {
 

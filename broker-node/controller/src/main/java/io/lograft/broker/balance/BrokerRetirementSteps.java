@@ -10,13 +10,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the next step in decommissioning or replacing a broker. The operator's request is stored, and each step
- * follows from the metadata and the voters alone. So any step may be lost or repeated, and any controller can continue.
+ * Decides the next step in decommissioning or replacing a broker. The operator's request is stored, and each step is
+ * derived only from the metadata and the quorum's voter set. So any step may be lost or repeated, and any controller
+ * can continue.
+ *
+ * <p>If the old broker is a voter and has a successor, the successor becomes a voter, and then the old broker stops
+ * being one. Meanwhile the balancer moves the old broker's replicas away. When both are done, the broker is drained
+ * (taken out of all leaderships and ISRs). Finally an operator stops the broker. It is then unregistered, if the
+ * request asks for that and it is not a voter.
  *
  * <pre>
- * its successor gets a vote ──▶ it loses its own ──┐
- *                                                  ├──▶ it is drained ──an operator stops it──▶ it is forgotten
- * the planner moves its replicas ──────────────────┘
+ * add successor as voter ──▶ remove old voter ──┐
+ *                                               ├──▶ drain ──operator stops broker──▶ unregister
+ * move replicas away ───────────────────────────┘
  * </pre>
  */
 public final class BrokerRetirementSteps {

@@ -14,11 +14,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Replaces a dead voter of the metadata quorum with a live stand-in, and gives the vote back once its owner has been up
- * for a while. So the quorum survives the next failure, and returns to the brokers and racks that the operator chose.
+ * Plans the replacement of a dead voter of the metadata quorum by a live broker (the stand-in), so that the quorum
+ * survives the next failure. Once the original broker has been up for a while, it becomes the voter again, so that the
+ * quorum returns to the brokers and racks that the operator chose.
  *
- * <p>The stand-in is stored before the vote moves, and a move is a single change of the quorum. So any controller can
- * continue. Not thread-safe.
+ * <p>The choice of the stand-in is stored first, and each swap is a single change of the voter set. So a new controller
+ * can continue at any point. Not thread-safe.
  */
 final class DeadVoterReplacementPlanner {
     /** When each broker was last offered a vote. One that cannot take it must not hold up the others. */
@@ -39,7 +40,7 @@ final class DeadVoterReplacementPlanner {
         pausedUntilMs = Long.MIN_VALUE;
     }
 
-    /** True from the first try to move a vote until none has to move. */
+    /** Returns true from the first attempt to replace a voter until no voter needs replacing. */
     boolean isMoving() {
         return !offeredMs.isEmpty();
     }

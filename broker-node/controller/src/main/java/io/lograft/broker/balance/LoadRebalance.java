@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Plans the moves that fill new brokers, and that even out load if the balance mode requests it. Both start at a large
- * imbalance and stop at a small one, so a cluster near a threshold does not move replicas forever.
+ * Plans the balancer's replica moves that fill new brokers and, in the balance mode {@code even}, that even out load.
+ * Both kinds of move start at a large imbalance and stop at a small one, so a cluster near a threshold does not move
+ * replicas forever.
  */
 final class LoadRebalance {
     /** A broker counts as new if it lacks this part of its fair share of replicas or of bytes. */

@@ -77,7 +77,10 @@ final class LoadWeights {
         return weight(one) * TOLERANCE / brokerCount;
     }
 
-    /** True if the broker has more than its fair share by this fraction in any measure, or less for a negative one. */
+    /**
+     * Returns true if the broker's bytes, traffic or count exceed its fair share by this fraction. A negative fraction
+     * tests for a shortfall instead.
+     */
     boolean deviates(PlannedBroker broker, double fraction) {
         BrokerLoad own = load.apply(broker);
         double share = capacity.applyAsDouble(broker) / brokerCount;
@@ -90,12 +93,15 @@ final class LoadWeights {
         return Math.signum(fraction) * (own - fair) > Math.max(deviationMin, Math.abs(fraction) * fair);
     }
 
-    /** True if so many bytes are more than this fraction of the broker's fair share. */
+    /** Returns true if {@code bytes} is more than this fraction of the broker's fair share of bytes. */
     boolean exceedsShare(PlannedBroker broker, double bytes, double fraction) {
         return bytes > fraction * whole.bytes() * capacity.applyAsDouble(broker) / brokerCount;
     }
 
-    /** As {@link #deviates}, by the count alone. */
+    /**
+     * Returns true if the broker's count exceeds its fair share by this fraction, ignoring bytes and traffic. A
+     * negative fraction tests for a shortfall instead.
+     */
     boolean deviatesInCount(PlannedBroker broker, double fraction) {
         double fair = whole.count() * capacity.applyAsDouble(broker) / brokerCount;
         return deviates(load.apply(broker).count(), fair, fraction, DEVIATION_MIN.count());

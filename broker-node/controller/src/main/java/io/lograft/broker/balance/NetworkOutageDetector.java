@@ -3,8 +3,9 @@ package io.lograft.broker.balance;
 import java.util.List;
 
 /**
- * Detects that so many brokers, or a whole rack, are down that the network has probably failed. Healing would then only
- * load the remaining brokers and worsen the layout, while the others still have their data.
+ * Detects a probable network outage: many brokers, or a whole rack, are down at once. The unreachable brokers then
+ * still have their data, so automatically replacing their replicas would only load the remaining brokers and worsen the
+ * placement.
  */
 final class NetworkOutageDetector {
     private static final double DOWN_SHARE_MAX = 0.4;

@@ -66,7 +66,7 @@ final class PlannedBroker {
         return disks;
     }
 
-    /** True if the metadata let it have new replicas. */
+    /** Returns true if the cluster metadata allows new replicas on this broker. */
     boolean acceptsReplicas() {
         return acceptsReplicas;
     }
@@ -158,7 +158,10 @@ final class PlannedBroker {
         return arrivingBytes;
     }
 
-    /** True if it receives so much that a replica of this size must wait. One replica is never too much. */
+    /**
+     * Returns true if this broker is already receiving so much that a replica of this size must wait. A broker that
+     * receives nothing accepts any size.
+     */
     boolean isBusyFor(long bytes) {
         return isReceiving() && (arrivalCount >= ARRIVALS_MAX || arrivingBytes + bytes > ARRIVING_BYTES_MAX);
     }

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The balancer's model of the cluster as it will be once all moves have ended. The steps of one plan modify it, and see
- * each other's changes.
+ * The replica balancer's model of the cluster as it will be once all replica moves have ended. Each planning step
+ * updates the model, so later steps of the same plan see the moves of earlier ones.
  */
 final class PlannedClusterLayout {
     static final RackPlacementPolicy<PlannedBroker> RACKS = new RackPlacementPolicy<>(PlannedBroker::rack);
@@ -125,7 +125,7 @@ final class PlannedClusterLayout {
                         found.isKnown() && input.isSettled(broker.image()) && !input.isInMaintenance(broker.image()));
     }
 
-    /** True if the broker must finish some copies before it gets this partition. */
+    /** Returns true if the broker must finish copying other replicas before it gets this partition. */
     boolean isBusy(PlannedBroker broker, PlannedPartition partition) {
         return moveLimit == MoveLimit.LIMITED && broker.isBusyFor(partition.sizeBytes());
     }

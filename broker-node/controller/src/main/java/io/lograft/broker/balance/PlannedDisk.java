@@ -4,8 +4,9 @@ import io.lograft.metadata.command.DirectoryId;
 import java.util.Map;
 
 /**
- * A log directory in the balancer's {@link PlannedClusterLayout}. Its usage is the reported one, corrected for the
- * moves that the report does not show yet. So an old report cannot lead several rounds to fill the same disk.
+ * A log directory in {@link PlannedClusterLayout}, the model on which the balancer plans replica moves. Its disk usage
+ * is what the broker last reported, corrected for moves that the report does not show yet. Without the correction,
+ * several planning rounds could fill the same free space.
  */
 final class PlannedDisk {
     private final DirectoryId id;

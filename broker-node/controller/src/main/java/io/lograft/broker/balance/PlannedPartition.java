@@ -38,7 +38,7 @@ final class PlannedPartition {
      * @param bytes that it had at its broker's last report
      */
     record Replica(PlannedBroker broker, PlannedDisk disk, long bytes, boolean isInSync, Origin origin) {
-        /** True if it is still being copied. */
+        /** Returns true if this replica is new and still being copied. */
         boolean isArriving() {
             return origin != Origin.FORMER && !isInSync;
         }

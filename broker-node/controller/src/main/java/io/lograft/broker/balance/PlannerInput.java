@@ -66,12 +66,15 @@ record PlannerInput(ClusterImage image, BalanceSettings settings, BalancerObserv
         return nowMs < broker.healing().maintenanceUntilMs();
     }
 
-    /** True if the broker has been available, or unavailable, for longer than a restart takes. */
+    /** Returns whether the broker has stayed available, or stayed unavailable, for longer than a restart takes. */
     boolean isSettled(BrokerImage broker) {
         return nowMs - memory.unchangedSinceMs(broker.id()) >= settings.settleMs();
     }
 
-    /** True if a verdict has kept the directory out of the ISRs for longer than a restart takes. */
+    /**
+     * Returns whether the controller has kept the directory's replicas out of the ISRs as slow or stalled for longer
+     * than a restart takes.
+     */
     boolean staysSick(BrokerImage broker, DirectoryId directory) {
         return broker.verdicts().stream()
                 .anyMatch(verdict -> verdict.covers(directory)

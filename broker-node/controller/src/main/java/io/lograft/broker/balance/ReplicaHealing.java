@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Replaces the replicas of dead brokers, dead disks and retiring brokers, and keeps the controller's own moves from
- * getting stuck. It needs no report. The partitions with the fewest replicas in sync come first.
+ * Plans the reassignments that replace replicas on dead brokers, dead disks and brokers that are being decommissioned
+ * or replaced. It also keeps reassignments that the controller started from getting stuck. It works without the
+ * brokers' load reports. Partitions with the smallest ISR come first.
  *
- * <p>It never drops a replica that is in sync. Only the end of a move does that, when its whole target is in sync.
+ * <p>It never drops an in-sync replica. Such a replica is dropped only when a reassignment completes, with all target
+ * replicas in sync.
  */
 final class ReplicaHealing {
     private final PlannedClusterLayout layout;
@@ -72,7 +74,10 @@ final class ReplicaHealing {
         return partition.isMoving() && partition.reason() != MoveReason.OPERATOR;
     }
 
-    /** True for an optional move that is stuck, and for a repair whose cause is gone before it is half done. */
+    /**
+     * Returns true if the partition's move is no longer worthwhile: it is optional and stuck, or it is a repair whose
+     * cause has gone before it is half done.
+     */
     private boolean isNeedless(PlannedPartition partition) {
         List<Replica> added = partition.replicas().stream()
                 .filter(replica -> replica.origin() == Origin.ADDED)
@@ -93,7 +98,7 @@ final class ReplicaHealing {
                 && (isStuck || added.stream().anyMatch(replica -> 2 * replica.bytes() < partition.sizeBytes()));
     }
 
-    /** True if a new replica will not get in sync soon. A restart of its broker is no reason to copy elsewhere. */
+    /** Returns true if the added replica will not get in sync soon. A mere restart of its broker does not count. */
     private boolean isStuck(PlannedPartition partition, Replica added) {
         BrokerImage broker = added.broker().image();
         if (broker.isRetiring() || added.disk().peakShare(0) > layout.settings().abandonShare(partition.reason())) {

@@ -27,9 +27,11 @@ import java.util.stream.Collectors;
 
 /**
  * Searches the addresses of {@code metadata.bootstrap.servers} for a running cluster, when a broker starts without
- * metadata. Only a refused connection or an unknown host proves that no broker is there, since a silent address may
- * just be slow. Only another new broker proves that the cluster is new, since all brokers of an existing one may be
- * down. Blocks its thread.
+ * metadata. The search blocks.
+ *
+ * <p>An address counts as having no broker only if the connection is refused or the host is unknown, since a silent
+ * broker may just be slow. Finding no broker does not prove that the cluster is new, since all brokers of an existing
+ * cluster may be down. Only a response from another new broker proves that.
  */
 final class BootstrapClusterFinder {
     private static final int TIMEOUT_MS = 3_000;
@@ -51,10 +53,16 @@ final class BootstrapClusterFinder {
 
     /** Probes one address. */
     interface Prober {
-        /** What a broker at the gRPC port knows; {@code Unsure} if it is silent, or has a cluster but knows no voters. */
+        /**
+         * Queries the broker at this address's gRPC port for its cluster. Returns {@code Unsure} if it does not
+         * respond, or has a cluster but knows no voters.
+         */
         Result queryBroker(VoterAddress address);
 
-        /** False only if the Raft port is certainly closed. It opens when a quorum has formed. */
+        /**
+         * Returns whether a voter may run at this address: false only if its Raft port is certainly closed. That port
+         * opens when a quorum has formed.
+         */
         boolean mayHaveVoter(VoterAddress address);
     }
 

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the controller's detection of sick brokers. It passes the measurements in their heartbeats to
- * {@link BrokerHealthEvaluator}, and commits the resulting health verdicts. Owned by: controller loop.
+ * Runs the controller's detection of brokers that are alive but unhealthy. It passes the measurements from broker
+ * heartbeats to {@link BrokerHealthEvaluator}, and commits the resulting assessments (health verdicts) to the metadata.
+ * Owned by: controller loop.
  */
 final class BrokerHealthRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHealthRuntime.class);

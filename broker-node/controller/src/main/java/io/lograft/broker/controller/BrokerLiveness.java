@@ -14,24 +14,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Tracks the brokers' sessions on the controller, and decides when to fence a broker. This state is not in the metadata
- * log, so a new controller gives every broker time to connect. Times are monotonic milliseconds, passed as arguments.
+ * Tracks the brokers' heartbeat sessions on the controller, and decides when to fence a broker. Each session uses a
+ * gRPC stream.
  *
- * <pre>
- * unfenced broker           is fenced when                        until then
- * with a stream             silent for the session timeout        each message restarts the time
- * whose stream broke        the grace is over, or no process is   it is probed; reconnecting, or a response with its
- *                             at its port                         broker epoch, gives it the session timeout again
- * that drains, and whose    at once
- *   stream broke
- * at a new controller       session timeout after the election    as above; the former controller has only the grace,
- *                                                                 and is probed, unless its voter responds
- * </pre>
- *
- * <p>A broker without a stream gets the session timeout once more after {@link #controllerStalled}.
+ * <ul>
+ *   <li>A broker with an open stream is fenced when it has sent nothing for the session timeout.
+ *   <li>If the stream breaks, the controller probes the broker's TCP port. The broker is fenced after a grace period,
+ *       or as soon as no process listens there. If it reconnects, or responds to a probe with its broker epoch, it gets
+ *       the full session timeout again.
+ *   <li>A broker that is draining (leaving its leaderships and ISRs) is fenced as soon as its stream breaks.
+ *   <li>Sessions are not in the metadata log, so a new controller gives every broker the session timeout, from the
+ *       election, to connect. The former controller is probed and gets only the grace period, unless it responds as a
+ *       Raft voter.
+ *   <li>After {@link #controllerStalled}, a broker without a stream gets the session timeout once more.
+ * </ul>
  *
  * <p>Owned by: the controller's loop. Call {@link #elected} first, and {@link #tick} when {@link #nextDeadlineMs} is
- * reached. Other calls need only be in time order.
+ * reached. Other calls need only be in time order. Times are monotonic milliseconds, passed as arguments.
  */
 public final class BrokerLiveness {
     /** Nothing is due. */

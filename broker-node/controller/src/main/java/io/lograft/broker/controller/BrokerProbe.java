@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Probes a broker's port for the controller, to find out which process, if any, is running there. Thread-safe. */
+/** Probes a broker's TCP port for the controller, to find out which process, if any, is running there. Thread-safe. */
 final class BrokerProbe {
     private static final long RETRY_MS = 10;
 
@@ -52,8 +52,9 @@ final class BrokerProbe {
     }
 
     /**
-     * True where the other host refused the connection, which takes a host that is up and a port without listener. Netty
-     * gives timeouts and other errors the same type, so the text decides. A broker's main class keeps that in English.
+     * Returns true if the connection was refused, which means that the host is up but nothing listens on the port.
+     * Netty uses the same exception type for timeouts and other errors, so this checks the message, which the broker's
+     * main class keeps in English.
      */
     static boolean isRefusal(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -43,12 +43,12 @@ import org.slf4j.LoggerFactory;
  * Runs a broker's part in the metadata quorum: the controller's gRPC services on every broker, and the Raft server on a
  * voter.
  *
- * <p>A broker votes if its metadata directory says so, or if the configuration names it and the quorum is not yet
- * formed. A named broker whose directory is new or damaged, while a quorum exists, has lost its Raft state. It
+ * <p>A broker is a voter if its metadata directory says so, or if the configuration lists it as one and the quorum is
+ * not yet formed. A listed broker whose directory is new or damaged, while a quorum exists, has lost its Raft state. It
  * continues as a non-voter until an operator replaces it (see {@link #note}). A controller can prepare and add a
  * non-voter without a restart. A voter that learns of its removal stops its Raft server and continues as a broker.
  *
- * <p>Thread-safe. One thread opens and closes the directory.
+ * <p>Thread-safe. One thread opens and closes the metadata directory.
  */
 public final class ControllerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
@@ -329,7 +329,10 @@ public final class ControllerNode implements AutoCloseable {
         LOG.warn("broker {} does not vote in the metadata quorum: {}", self, reason);
     }
 
-    /** False if this broker is to found the cluster. True once the cluster is found, or this broker stops. */
+    /**
+     * Searches for an existing cluster. Returns true once one is found or this broker stops, and false if this broker
+     * should create a new cluster.
+     */
     private boolean findsCluster(Bootstrap bootstrap) {
         BootstrapClusterFinder search = new BootstrapClusterFinder(
                 config.self(), bootstrap.addresses(), new BootstrapClusterFinder.OverNetwork(transport, self));

@@ -375,7 +375,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         sessions.values().forEach(peer -> peer.send(message));
     }
 
-    /** True where this broker serves as the controller now. */
+    /** Returns true if this broker is the active controller. */
     boolean isController() {
         return isController;
     }

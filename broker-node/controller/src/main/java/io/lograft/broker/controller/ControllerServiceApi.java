@@ -35,8 +35,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The controller's gRPC service for other brokers: sessions, commands, barriers and discovery. Every broker serves it,
- * and refuses calls that need the controller with {@code NOT_CONTROLLER} unless it has that role.
+ * The controller's gRPC service, through which brokers keep their sessions, submit metadata commands, check that their
+ * metadata is current, and find the controller. Every broker serves it. A broker that is not the controller refuses
+ * controller-only calls with {@code NOT_CONTROLLER}.
  */
 final class ControllerServiceApi extends ControllerServiceGrpc.ControllerServiceImplBase {
 
@@ -46,7 +47,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
         Optional<? extends Quorum> quorum();
 
-        /** False where this broker does not vote and is not about to. */
+        /** Returns true if this broker is a voter of the metadata quorum, or is about to become one. */
         boolean mayBecomeController();
 
         /** The voters as far as they are known here. */

@@ -3,7 +3,10 @@ package io.lograft.broker.controller;
 import io.lograft.metadata.command.BrokerRef;
 import java.util.List;
 
-/** An action that {@link BrokerLiveness} requests for brokers that may be down: probing or fencing. */
+/**
+ * An action that the controller's failure detector, {@link BrokerLiveness}, requests: to probe or to fence a broker
+ * that may be down.
+ */
 public sealed interface LivenessEffect {
 
     /** Submit FenceBrokers for these, as one command. Comes again after a while, if the image does not show it done. */

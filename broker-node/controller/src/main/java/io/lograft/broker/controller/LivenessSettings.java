@@ -5,11 +5,13 @@ package io.lograft.broker.controller;
  *
  * @param sessionTimeoutMs a broker that is silent for this long is fenced ({@code broker.session.timeout.ms}); also the
  *     time that it has to find a new controller
- * @param streamGraceMs the time until a broker with a broken stream, or the former controller, is fenced
- * @param fenceRetryMs the time after which a fencing that is not yet in the image is resubmitted
- * @param flapWindowMs older fencings are not counted
+ * @param streamGraceMs the time until a broker whose heartbeat stream to the controller has broken, or the former
+ *     controller, is fenced
+ * @param fenceRetryMs the time after which a fencing that is not yet in the metadata image is resubmitted
+ * @param flapWindowMs the window in which a broker's fencings are counted
  * @param flapsFree the number of fencings in the window that cause no delay
- * @param unfenceDelayMs the delay after the next fencing, which doubles with each further one
+ * @param unfenceDelayMs the unfencing delay after the first fencing beyond {@code flapsFree}, which doubles with each
+ *     further one
  * @param unfenceDelayMaxMs the maximum delay
  */
 public record LivenessSettings(

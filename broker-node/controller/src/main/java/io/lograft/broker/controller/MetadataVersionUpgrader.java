@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Raises the cluster's metadata version once {@link MetadataUpgradeChecker} allows it. A new cluster has no earlier
- * build to roll back to, and takes the latest version automatically. Any other waits for its operator. Owned by:
- * controller loop.
+ * build to roll back to, and takes the latest version automatically. An existing cluster is upgraded only at an
+ * operator's request. Owned by: controller loop.
  */
 final class MetadataVersionUpgrader {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataVersionUpgrader.class);

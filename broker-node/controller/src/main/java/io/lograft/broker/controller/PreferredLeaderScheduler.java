@@ -12,14 +12,19 @@ import java.util.Map;
 
 /**
  * Schedules preferred leader elections after a broker returns. A broker that has just started is slow, because its code
- * is not compiled and its page cache is empty. So it follows for a while, and then takes its leaderships in growing
- * steps.
+ * is not JIT-compiled yet and its page cache is empty. So it stays a follower for a while, and then takes back its
+ * leaderships gradually.
+ *
+ * <p>A delay starts once the broker could lead one of its preferred partitions, or has all its replicas in sync. From
+ * the first periodic check after that delay, the broker gets leaderships in steps of 2, 4, 8, 16, and then 20 at a
+ * time.
  *
  * <pre>
- * it returns ──it could lead, or lacks nothing──▶ the delay runs ──the next check──▶ steps of 2, 4, 8, 16, 20, 20, …
+ * broker returns ──▶ catches up ──▶ delay ──▶ next check ──▶ elections in growing steps
  * </pre>
  *
- * <p>Every voter observes the brokers, so that a new controller knows which have just returned. Pure; not thread-safe.
+ * <p>Every voter of the metadata quorum observes the brokers, so that a new controller knows which have just returned.
+ * Pure; not thread-safe.
  */
 final class PreferredLeaderScheduler {
     /** The time between two steps, and between two calls of {@link #observe}. */

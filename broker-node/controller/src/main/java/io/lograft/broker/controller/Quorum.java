@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The interface through which the controller's services use the local voter of the metadata quorum; see
- * {@link MetadataQuorum}.
+ * The interface through which the controller's services use this broker's member of the Raft metadata quorum: they read
+ * metadata, submit commands and change the voters. See {@link MetadataQuorum}.
  */
 public interface Quorum {
     boolean isController();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The {@link Quorum} of a running Raft server. */
+/** Adapts the Ratis-based {@code MetadataQuorum} to the {@link Quorum} interface that the controller's services use. */
 record RatisQuorum(MetadataQuorum quorum) implements Quorum {
     @Override
     public boolean isController() {

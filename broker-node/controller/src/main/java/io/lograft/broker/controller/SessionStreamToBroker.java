@@ -45,7 +45,7 @@ final class SessionStreamToBroker {
         return isClosed;
     }
 
-    /** True the first time: a session registers once. */
+    /** Marks the session as registering. Returns true only for the first call, because a session registers once. */
     boolean beginRegistration() {
         boolean isFirst = !isRegistering;
         isRegistering = true;

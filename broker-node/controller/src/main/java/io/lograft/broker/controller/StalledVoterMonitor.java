@@ -11,20 +11,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Detects a voter that responds to its leader but whose Raft log does not advance, and decides how to react. Only the
- * leader can distinguish that from a voter that is down. The others adopt its announcements, so that the next leader
- * already knows of a stall.
+ * Detects a stalled voter of the metadata quorum, and decides how to react. A voter is stalled if it responds to the
+ * Raft leader, but has lacked committed entries for the stall timeout without advancing. A voter advances if its match
+ * or commit index rises, or if it has everything that the leader has committed.
+ *
+ * <p>Only the leader can distinguish a stalled voter from one that is down. It announces stalls to the other voters, so
+ * that the next leader already knows of them.
+ *
+ * <p>On a stall, the leader raises an alarm and transfers its leadership, because a new leader finds out afresh which
+ * entries the voter has. This happens at most once for each stall, so that two leaders do not keep swapping. If the
+ * voter is still stalled one timeout after the term has changed or the transfer has failed, a log message tells the
+ * operator to replace it.
  *
  * <pre>
- * a voter advances           its match or commit index rises, or it has all that the leader has committed
- * it is stalled              it responds, but has lacked committed entries for the stall time without advancing
- *   then, on the leader      alarm; leadership transfer, since a new leader finds out again what the voter has
- * it is still stalled        the stall time after the term has changed, or after the transfer has failed:
- *                            it must be replaced, which is logged for the operator
+ * voter stalls ──▶ alarm and leadership transfer ──still stalled──▶ operator must replace the voter
  * </pre>
  *
- * <p>The leadership is transferred at most once for each stall, so two leaders do not keep swapping it. Times are
- * monotonic milliseconds. Owned by: controller loop.
+ * <p>Times are monotonic milliseconds. Owned by: controller loop.
  */
 final class StalledVoterMonitor {
     /** An action; only a leader has any. */

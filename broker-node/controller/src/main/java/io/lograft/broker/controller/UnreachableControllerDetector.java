@@ -2,11 +2,13 @@ package io.lograft.broker.controller;
 
 /**
  * Detects that this broker is the controller but no other broker can reach it: other voters respond on their Raft
- * ports, yet none has a session. Such a controller would fence all others and stop failover, so it transfers the
- * leadership to another voter.
+ * ports, yet none has a broker session with this controller. Such a controller would fence all others and stop
+ * failover, so it transfers the leadership to another voter.
  *
- * <p>If it is elected again, or no voter took over, the timeout doubles each time. So voters that are all unreachable,
- * or just slow, do not keep swapping the leadership. Times are monotonic milliseconds. Owned by: controller loop.
+ * <p>After a transfer, this broker may be elected again, or no voter may take over. The wait before the next transfer
+ * then doubles each time, up to a limit, until another broker reaches this controller. So voters that are all
+ * unreachable, or just slow, do not keep swapping the leadership. Times are monotonic milliseconds. Owned by:
+ * controller loop.
  */
 final class UnreachableControllerDetector {
     private static final int DOUBLINGS_MAX = 6;

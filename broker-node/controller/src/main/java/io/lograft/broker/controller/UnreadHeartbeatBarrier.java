@@ -5,9 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
 /**
- * Delays the controller's fencing check until all heartbeats that have arrived are read. They arrive on network
- * threads, which also write the logs, so a slow disk can hold them up. A broker's silence therefore counts only up to a
- * time after which all these threads have read their sockets. Owned by: controller loop.
+ * Delays the controller's check for brokers to fence until all heartbeats that have arrived are read. Heartbeats are
+ * read by the network threads, which also write the logs, so a slow disk can leave a live broker's heartbeat unread.
+ * The check therefore measures a broker's silence only up to the last time since which every network thread has read
+ * its sockets. Owned by: controller loop.
  */
 final class UnreadHeartbeatBarrier {
     private final EventLoop loop;
@@ -36,7 +37,7 @@ final class UnreadHeartbeatBarrier {
         });
     }
 
-    /** True while a network thread has yet to read its sockets. */
+    /** Returns whether the barrier still waits for a network thread to read its sockets. */
     boolean isHeldUp() {
         return isWaiting;
     }

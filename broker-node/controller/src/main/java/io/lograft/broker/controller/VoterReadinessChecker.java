@@ -6,16 +6,14 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Checks that the voters' metadata logs are up to date before a voting broker reports that it is ready. An operator who
- * sees "ready" may stop another broker next.
+ * Checks that the metadata quorum's voters have up-to-date logs before a broker that is a voter reports "ready". This
+ * matters because an operator who sees "ready" may stop another broker next.
  *
- * <pre>
- * the quorum was formed while this process ran   wait for all voters: none is known yet to work
- * it was formed before                           wait only for this voter: another may be down
- * </pre>
+ * <p>If the quorum was formed while this process ran, the check waits for all voters, because none is known to work
+ * yet. Otherwise it waits only for this voter, because another may be down.
  *
- * <p>A voter is up to date if it has what the controller had committed when this broker was unfenced. This has to hold
- * only once; {@link StalledVoterMonitor} monitors the voters afterwards. Thread-safe.
+ * <p>A voter is up to date if it has all entries that the controller had committed when this broker was unfenced. The
+ * check has to pass only once; {@link StalledVoterMonitor} monitors the voters afterwards. Thread-safe.
  */
 final class VoterReadinessChecker {
     private static final long UNKNOWN = -1;

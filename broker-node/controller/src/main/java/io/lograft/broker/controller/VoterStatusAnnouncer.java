@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces the metadata quorum's voters, and which of them are stalled, to all broker sessions. It runs
- * {@link StalledVoterMonitor} and executes its effects. Owned by: controller loop.
+ * Informs all brokers, over their sessions with the controller, of the metadata quorum's voters and of which voters are
+ * stalled (responding, but with a Raft log that does not advance). It runs {@link StalledVoterMonitor}, and executes
+ * the actions that the monitor requests. Owned by: controller loop.
  */
 final class VoterStatusAnnouncer {
     private static final Logger LOG = LoggerFactory.getLogger(VoterStatusAnnouncer.class);

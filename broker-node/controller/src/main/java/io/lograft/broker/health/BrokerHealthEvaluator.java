@@ -17,9 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Decides on the controller which brokers and log directories are sick. It takes the brokers' health samples, and
- * returns the changes to the health verdicts in the metadata. Times are monotonic milliseconds. Owned by: controller
- * loop, for one term.
+ * Decides on the controller which brokers and log directories are sick: running, but with a hung or slow disk, a
+ * blocked thread or a broken network link. It takes the brokers' health samples, and returns the changes to the
+ * diagnoses that the metadata stores (health verdicts). Times are monotonic milliseconds. Owned by: controller loop,
+ * for one Raft term.
  */
 public final class BrokerHealthEvaluator {
     /** The time between two calls of {@link #evaluate}. */

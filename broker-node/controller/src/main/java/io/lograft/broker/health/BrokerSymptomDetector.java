@@ -63,7 +63,7 @@ final class BrokerSymptomDetector {
         return found;
     }
 
-    /** True if so many brokers stall or have broken links that the cause is probably one that all share. */
+    /** Returns true if so many brokers have stalls or broken network links that they probably share one cause. */
     boolean isWidespread() {
         return isMajority(affectedCount());
     }

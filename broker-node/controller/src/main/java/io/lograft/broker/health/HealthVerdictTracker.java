@@ -8,20 +8,24 @@ import io.lograft.metadata.command.HealthVerdict.Stage;
 import java.util.Optional;
 
 /**
- * Tracks the symptoms of one log directory, or of a whole broker, over time, and derives its next health verdict.
+ * Tracks the symptoms of one log directory or broker over time, and derives its next health verdict: the controller's
+ * diagnosis that it is running, but slow or stalled.
+ *
+ * <p>EXCLUDED and PROBATION move leaderships and ISR membership to healthier replicas. If such moves are not allowed,
+ * the verdict is ADVISED ({@code health.mode} is {@code advise}) or WIDESPREAD (most brokers are no healthier).
  *
  * <pre>
- * verdict               when                                  then
- * none                  a stall, or another symptom for 2 s   EXCLUDED, or ADVISED or WIDESPREAD if nothing may move
- * ADVISED, WIDESPREAD   something may move                    EXCLUDED
- *                       no symptom for 2 s                    none
+ * current verdict       condition                             next verdict
+ * none                  a stall, or another symptom for 2 s   EXCLUDED, ADVISED or WIDESPREAD
+ * ADVISED, WIDESPREAD   moves become allowed                  EXCLUDED
+ * ADVISED, WIDESPREAD   no symptom for 2 s                    none
  * EXCLUDED              no symptom for 2 s                    PROBATION
  * PROBATION             a stall, or another symptom for 2 s   EXCLUDED
- *                       no symptom for the probation          none; a relapse gets twice the probation
+ * PROBATION             no symptom for the probation time     none; a relapse doubles the probation time
  * </pre>
  *
- * <p>The verdict itself is in the metadata. A new controller restarts the probation, and does not know earlier
- * verdicts.
+ * <p>Only the current verdict is stored in the metadata. So a new controller restarts the probation, and does not know
+ * earlier verdicts.
  */
 final class HealthVerdictTracker {
     /** Brokers report at different moments, so a comparison counts only once it has held for this long. */

@@ -3,8 +3,8 @@ package io.lograft.broker.coordinator;
 import java.util.List;
 
 /**
- * The context of one call to a {@link CoordinatorCore}. It supplies the time, and collects the core's appends and
- * replies in order. Valid only during that call.
+ * The context of one call to a coordinator's state machine ({@link CoordinatorCore}). It supplies the time, and
+ * collects in order the records to append and the responses to send. Valid only during that call.
  *
  * @param <A> the response type
  */

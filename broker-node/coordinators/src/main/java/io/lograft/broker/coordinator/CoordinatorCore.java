@@ -3,11 +3,11 @@ package io.lograft.broker.coordinator;
 import java.io.IOException;
 
 /**
- * A coordinator's state machine together with its record codec, as run by a {@link CoordinatorShard}. The shard replays
- * every record of the partition, calls {@link #loaded} once, and then passes in requests. It creates a new core
- * whenever it reloads.
+ * A coordinator's state machine and record codec, for one partition of the coordinator's internal topic. A
+ * {@link CoordinatorShard} runs it: replays every record of the partition, calls {@link #loaded} once, and then passes
+ * in requests. Each reload of the partition creates a new instance.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of that {@code CoordinatorShard}.
  *
  * @param <Q> the request type
  * @param <A> the response type

@@ -11,6 +11,6 @@ public interface CoordinatorInbox<A> {
     /** Runs the event in a turn of its own on the shard's loop, unless the core has been replaced by then. */
     void post(Consumer<CoordinatorCallContext<A>> event);
 
-    /** False once the core has been replaced, so that work on its behalf can stop. */
+    /** Returns false once the coordinator's state machine has been replaced, so that work for the old one can stop. */
     boolean isCurrent();
 }

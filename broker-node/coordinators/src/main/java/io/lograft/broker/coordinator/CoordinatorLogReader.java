@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Loads a coordinator's state by replaying the committed records of its partition up to an end offset. Owned by: the
- * shard's loop.
+ * Loads a coordinator's state by replaying the committed records of one partition of its internal topic, up to an end
+ * offset. Owned by: the coordinator's event loop for that partition.
  */
 final class CoordinatorLogReader {
     private static final int STEP_BYTES = 1 << 20;

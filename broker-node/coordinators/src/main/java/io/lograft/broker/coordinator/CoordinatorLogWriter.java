@@ -18,7 +18,8 @@ import java.util.function.BiConsumer;
 /**
  * Appends a coordinator's records to its partition of the internal topic. One batch is in flight at a time, and later
  * records go into the next batches. A batch that was certainly not appended is retried. If the outcome is unknown, the
- * shard is notified and must reload.
+ * {@link CoordinatorShard} that runs the coordinator for this partition is notified, and must reload its state from the
+ * log.
  *
  * <p>Owned by: the shard's loop.
  */
@@ -79,7 +80,9 @@ final class CoordinatorLogWriter {
         records.forEach(record -> append(record, builder));
     }
 
-    /** As {@link #append(List)}, but keeps the records in one batch. */
+    /**
+     * Adds records to be written to the coordinator's log, like {@link #append(List)}, but keeps them all in one batch.
+     */
     void appendAtomically(List<CoordinatorRecord> records) {
         long bytes = BatchHeader.SIZE_BYTES
                 + records.stream().mapToLong(CoordinatorLogWriter::sizeBytesMax).sum();

@@ -5,7 +5,10 @@ import io.lograft.broker.concurrent.EventLoop;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
-/** The event loop on which a coordinator shard runs, real or simulated. Thread-safe. */
+/**
+ * The event loop, real or simulated, that runs a coordinator shard: the part of a coordinator that serves one partition
+ * of its internal topic. Thread-safe.
+ */
 public interface CoordinatorLoop extends Executor {
     /** Runs a task once, after at least this delay. */
     void schedule(long delayMs, Runnable task);

@@ -6,7 +6,10 @@ import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaReadView;
 import java.io.IOException;
 
-/** The replica, real or simulated, in which a coordinator shard reads and writes its state. Thread-safe. */
+/**
+ * Gives a coordinator read and write access to the local replica of the internal topic partition that stores its state.
+ * The replica may be real or simulated. Thread-safe.
+ */
 public interface CoordinatorPartition {
     /** Returns the topic name and partition number, for messages. */
     String name();
@@ -17,13 +20,16 @@ public interface CoordinatorPartition {
     /** The offset that the next record gets. */
     long logEndOffset();
 
-    /** As {@link PartitionRuntime#read}. */
+    /** Reads whole committed batches from an offset, possibly from disk. See {@link PartitionRuntime#read}. */
     LogReadResult read(long offset, int maxBytes, long endOffset) throws IOException;
 
-    /** As {@link PartitionRuntime#produce}. */
+    /**
+     * Submits a batch for appending. Returns false and drops the batch if the replica's loop is overloaded. See
+     * {@link PartitionRuntime#produce}.
+     */
     boolean produce(ProduceBatchRequest work);
 
-    /** As {@link PartitionRuntime#readFailed}. */
+    /** Reports a failed read if the cause is damage to the replica's files. See {@link PartitionRuntime#readFailed}. */
     void readFailed(IOException failed);
 
     /** Adapts a local replica. */

@@ -26,8 +26,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs all coordinators of one kind on this broker. It has one shard for each local replica of their internal topic,
- * and a shard is active while its replica is the leader. Thread-safe.
+ * Runs one kind of coordinator (group, transaction or queue state) on this broker. It has one coordinator instance,
+ * called a shard, for each local replica of the coordinator's internal topic. A shard is active while its replica is
+ * the leader. Thread-safe.
  *
  * @param <C> the coordinator's state machine
  * @param <Q> the request type
@@ -110,7 +111,10 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
         shards.values().forEach(hosted -> hosted.loop().execute(hosted.shard()::refuseEarlyRequests));
     }
 
-    /** True if these records change the topics, their partition counts, their ACLs or the metadata version. */
+    /**
+     * Returns true if these metadata records change the topics, their partition counts, their ACLs or the metadata
+     * version.
+     */
     public static boolean concernsTopics(ClusterImage before, ClusterImage now, List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
             boolean concerns = switch (record) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On becoming leader it replays the partition up to the log end of that moment, as the records commit, and then
  * serves requests. A response is held until all earlier records are committed. If the outcome of an append is unknown,
- * the shard drops its state and reloads.
+ * it drops its state and replays the partition again.
  *
  * <p>Owned by: its loop, except for {@link #viewChanged}.
  *

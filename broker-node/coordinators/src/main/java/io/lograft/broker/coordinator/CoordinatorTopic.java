@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 /**
  * Creates a coordinator's internal topic on first use, and finds the coordinator of a key, as FindCoordinator does.
  *
- * <p>The topic gets the configured number of replicas if the cluster has that many brokers. If some are down, it gets
- * the missing replicas later, but it is not created with fewer than a write needs. Thread-safe.
+ * <p>The topic gets the configured number of replicas if the cluster has that many brokers. If some brokers are down,
+ * the missing replicas are added later. The topic is never created with fewer replicas than a write needs. Thread-safe.
  */
 public final class CoordinatorTopic {
     /**

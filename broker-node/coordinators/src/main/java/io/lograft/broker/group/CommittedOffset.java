@@ -7,8 +7,8 @@ import java.util.TreeMap;
 /**
  * A group's committed offset for one partition.
  *
- * @param offset of the next record to read. Kafka's clients commit a negative one to give up their position
- * @param leaderEpoch of the last record read, or -1 if unknown
+ * @param offset the offset of the next record to read. Kafka's clients commit a negative one to give up their position
+ * @param leaderEpoch the leader epoch of the last record read, or -1 if unknown
  * @param metadata any text from the client
  * @param retentionMs how long after the commit the offset may expire; 0 for {@code offsets.retention.minutes}
  * @param knownEpoch the partition's leader epoch as the coordinator knew it at the commit, or -1 if not stored. It

@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/** The committed offsets of all groups of a shard. Owned by: the shard's loop. */
+/**
+ * The committed offsets of all consumer groups that map to one partition of the group coordinator's topic. Owned by:
+ * the coordinator's event loop for that partition.
+ */
 final class CommittedOffsets {
     private static final int GROUP_BYTES = 300;
     private static final int OFFSET_BYTES = 180;
@@ -27,7 +30,10 @@ final class CommittedOffsets {
      * accepted it.
      */
     record StoredOffset(CommittedOffset committed, long decidedMs) {
-        /** True if the commit was at these times or before, by both clocks. */
+        /**
+         * Returns true if the commit's wall-clock time is at most {@code wallBoundMs}, and its time by the
+         * coordinator's clock is at most {@code boundMs}.
+         */
         boolean isOlderThan(long wallBoundMs, long boundMs) {
             return committed.committedAtMs() <= wallBoundMs && decidedMs <= boundMs;
         }
@@ -38,7 +44,7 @@ final class CommittedOffsets {
         return offsetBytes + (long) GROUP_BYTES * byGroup.size();
     }
 
-    /** True if the commit has a new partition, or longer metadata. */
+    /** Returns true if the commit needs more memory, because it has a new partition or longer metadata. */
     boolean growsBy(GroupRequest.CommitOffsets commit) {
         return commit.offsets().stream()
                 .anyMatch(offset -> sizeOf(offset.metadata()) > sizeOf(commit.groupId(), offset.partition()));

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * just committed. A request waits only for the offsets that were pending when it arrived, so a busy producer cannot
  * starve it.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the loop of the group's coordinator partition.
  */
 final class DelayedOffsetRequests {
     private static final long WAIT_MS = 500;

@@ -5,10 +5,11 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Records the groups whose offsets expired most recently, so that an "unknown group" error can give the cause. The log
- * does not distinguish them from deleted groups, so a new coordinator starts with none.
+ * Tracks the consumer groups whose offsets expired most recently, so that an "unknown group" error can give the cause.
+ * The coordinator's log does not distinguish expired groups from deleted ones, so a new coordinator starts with an
+ * empty list.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group coordinator's partition.
  */
 final class ExpiredGroups {
     static final int COUNT_MAX = 1_000;

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A classic, consumer or share group in the group coordinator: its members and their assignment. The shard holds its
- * offsets. Durable state changes only in {@code replay}, which {@link GroupContext#append} calls.
+ * A classic, consumer or share group in the group coordinator: its members and their assignment. Its committed offsets
+ * are held separately, by its coordinator partition. Durable state changes only in {@code replay}, which
+ * {@link GroupContext#append} calls.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the loop of that coordinator partition.
  */
 public interface Group {
     GroupKind kind();

@@ -4,8 +4,8 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * Gives a group access to its coordinator shard while it handles an event: clocks, settings, topics, appends and
- * replies.
+ * The services of the group coordinator that a group uses while it handles an event: clocks, settings, topic metadata,
+ * appending records and sending responses.
  */
 public interface GroupContext {
     /** Returns the monotonic time, for deadlines. */

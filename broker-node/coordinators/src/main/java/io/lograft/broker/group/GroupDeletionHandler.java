@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Handles requests to delete a group, or some of its offsets. Owned by: the shard's loop. */
+/**
+ * Handles requests to delete a group, or some of its offsets. Owned by: the event loop of the group coordinator's
+ * partition.
+ */
 final class GroupDeletionHandler {
     private final Map<String, Group> groups;
     private final CommittedOffsets offsets;

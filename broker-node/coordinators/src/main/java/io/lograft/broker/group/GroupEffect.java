@@ -2,7 +2,10 @@ package io.lograft.broker.group;
 
 import java.util.List;
 
-/** An action that the pure group coordinator returns for its shell to carry out, in order. */
+/**
+ * An action that the group coordinator's state machine returns instead of doing I/O itself. The caller carries out the
+ * actions in order.
+ */
 public sealed interface GroupEffect {
 
     /** Append these records as one batch. The shard has replayed them already. */

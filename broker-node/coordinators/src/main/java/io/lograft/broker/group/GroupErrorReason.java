@@ -1,7 +1,7 @@
 package io.lograft.broker.group;
 
 /**
- * Distinguishes group coordinator errors that share a code in the native API, but have different codes in Kafka's
+ * Distinguishes group coordinator errors that share a code in Lograft's gRPC API, but have different codes in Kafka's
  * protocol.
  */
 public enum GroupErrorReason {

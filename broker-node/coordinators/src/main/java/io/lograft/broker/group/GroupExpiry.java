@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Removes the groups and offsets of a shard that were unused for their retention time. Owned by: the shard's loop. */
+/**
+ * Removes groups and committed offsets that were unused for their retention time. An instance serves one group
+ * coordinator shard (a partition of {@code __consumer_offsets}). Owned by: the shard's loop.
+ */
 final class GroupExpiry {
     private static final long EXPIRY_EVERY_MS = 60_000;
     /** After an outage every group looks abandoned, and the clocks have just started: readers get time to come back. */

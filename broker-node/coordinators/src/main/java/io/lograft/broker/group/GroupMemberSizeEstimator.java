@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Estimates the heap that the members of a shard's groups take, from their records. Owned by: the shard's loop. */
+/**
+ * Estimates the heap used by the group members in one group coordinator shard, from their records in
+ * {@code __consumer_offsets}. Owned by: the shard's loop.
+ */
 final class GroupMemberSizeEstimator {
     private static final int MEMBER_BYTES = 1_000;
     private static final int TOPIC_BYTES = 60;

@@ -14,7 +14,7 @@ import java.util.Optional;
  * the first member of the consumer protocol joins, and downgraded when the last one leaves.
  * {@link GroupProtocolConverter} builds the records.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group coordinator shard.
  */
 final class GroupMigration {
     private static final String NEEDS_UPGRADE =

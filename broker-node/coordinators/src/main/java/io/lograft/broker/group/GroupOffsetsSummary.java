@@ -9,8 +9,8 @@ import java.util.Set;
 /**
  * A summary of a consumer group's committed offsets and member count.
  *
- * @param outputs the topics that its transactions write to
- * @param pending the transactions that have sent it offsets, and whose outcome it does not know yet
+ * @param outputs the topics that the group's transactions write to
+ * @param pending the transactions that have sent offsets to the group, and whose outcome the group does not know yet
  */
 public record GroupOffsetsSummary(
         String groupId,

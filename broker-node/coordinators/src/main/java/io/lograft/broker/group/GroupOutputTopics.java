@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The topics that each group's transactions write to. A backup needs them to tell which offsets agree with what those
- * topics have uploaded. Owned by: the shard's loop.
+ * Tracks the topics that each consumer group writes to in its transactions. A backup uses this to choose committed
+ * offsets whose output has already been uploaded to remote storage. Owned by: the group coordinator shard's loop.
  */
 final class GroupOutputTopics {
     private final SortedMap<String, SortedSet<TopicId>> byGroup = new TreeMap<>();

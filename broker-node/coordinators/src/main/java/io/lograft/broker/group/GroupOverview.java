@@ -48,7 +48,7 @@ public record GroupOverview(
         }
     }
 
-    /** True if every member has its assignment. */
+    /** Returns true if the group is in the state Stable, in which every member has its assignment. */
     public boolean isStable() {
         return state.equals("Stable");
     }

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** The group coordinator's response to a {@link GroupRequest}. It is sent once all earlier records are committed. */
+/**
+ * The group coordinator's response to a {@link GroupRequest}. It is sent once all records that the coordinator wrote
+ * before it are committed.
+ */
 public sealed interface GroupReply {
 
     /** Refused; nothing changed. */

@@ -186,9 +186,11 @@ public sealed interface GroupRequest {
     record FetchOffsets(String groupId) implements GroupRequest {}
 
     /**
-     * As {@link FetchOffsets}, for a reader that must not start from an offset that a transaction may still replace.
+     * Fetches a group's committed offsets, for a consumer that must not start from an offset that an open transaction
+     * may still replace.
      *
-     * @param partitions those that the answer waits for, and names if they are unstable; empty for all
+     * @param partitions the partitions whose offsets the response waits for, and reports as unstable if they remain so;
+     *     empty for all
      */
     record FetchStableOffsets(String groupId, Set<PartitionId> partitions) implements GroupRequest {
         public FetchStableOffsets {

@@ -28,8 +28,8 @@ import java.util.function.UnaryOperator;
  * Kafka's {@code GroupCoordinatorShard}.
  *
  * <p>Every record of the partition is {@linkplain #replay replayed}, {@link #loaded} is called once, and then requests
- * are handled. A decision changes the state at once. The shell responds only when its records are committed, and
- * discards the shard if they cannot be.
+ * are handled. Handling a request changes the in-memory state at once, and yields records to write. The runtime that
+ * does the I/O responds only when these records are committed, and discards the shard if the write fails.
  *
  * <p>Owned by: the shard's loop.
  */

@@ -15,10 +15,10 @@ import java.util.Set;
 /**
  * Applies transaction markers in the group coordinator, by committing or dropping pending offsets. It keeps each
  * producer's last marker per group for a while, to refuse offsets that arrive after their marker. If offsets stay
- * pending for long, because they came even later or their marker was lost, the transaction coordinator is queried for
- * the outcome.
+ * pending for long, because they arrived after the kept marker had expired, or their marker was lost, the transaction
+ * coordinator is queried for the outcome.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the loop of the group's coordinator partition.
  */
 final class GroupTransactionMarkerHandler {
     private static final long RESOLVE_AFTER_MS = 10_000;
@@ -51,7 +51,7 @@ final class GroupTransactionMarkerHandler {
         lastCheckMs = nowMs;
     }
 
-    /** True if the group has seen this transaction's marker, or anything of a later transaction of its producer. */
+    /** Returns true if the group has seen this transaction's marker, or a later transaction of the same producer. */
     boolean isOver(String groupId, GroupTransaction transaction) {
         return hasMarker(groupId, transaction)
                 || pending.of(groupId)

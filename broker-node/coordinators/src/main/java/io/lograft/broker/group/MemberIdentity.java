@@ -8,7 +8,7 @@ package io.lograft.broker.group;
  * @param clientHost where it connects from
  */
 public record MemberIdentity(String memberId, String instanceId, String clientId, String clientHost) {
-    /** True for a member with an instance id, which may leave for a while and come back. */
+    /** Returns true if the member is static: it has a group instance id, and may leave for a while and come back. */
     public boolean isStatic() {
         return !instanceId.isEmpty();
     }

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The offsets that were committed in transactions that have not ended, for all groups of a shard. Of two offsets for
- * one partition the one that was written later wins, whichever transaction ends first. So they are kept in the order
- * of the log, which compaction preserves.
+ * Holds the offsets committed in still open transactions, for all groups of one partition of
+ * {@code __consumer_offsets}. If a group has two offsets for one partition, the one written later wins, whichever
+ * transaction ends first. So the offsets are kept in log order, which compaction preserves.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group coordinator shard.
  */
 final class PendingTransactionalOffsets {
     private final SortedMap<String, Map<Key, Entry>> byGroup = new TreeMap<>();

@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Measures a regular expression (RE2) as if its counted repeats were written out. Nested repeats multiply, and repeats
- * that follow each other add up. An escape or a character class counts as one character.
+ * Computes the length that a regular expression (RE2) would have if its counted repeats, such as {@code x{1000}}, were
+ * written out. Nested repeats multiply, and consecutive repeats add up. An escape or a character class counts as one
+ * character.
  */
 public final class RegexSizeEstimator {
     private static final Pattern REPEAT = Pattern.compile("\\{([0-9]{1,4})(?:,([0-9]{0,4}))?\\}");

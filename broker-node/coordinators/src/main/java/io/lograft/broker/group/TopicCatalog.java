@@ -12,7 +12,7 @@ public interface TopicCatalog {
     /** Names of all topics that users may subscribe to, sorted; internal ones are not among them. */
     List<String> names();
 
-    /** True where a pattern of this reader may match the topic. */
+    /** Returns true if this reader's subscription patterns are allowed to match the topic. */
     default boolean isReadable(String reader, String topic) {
         return true;
     }
@@ -24,10 +24,10 @@ public interface TopicCatalog {
 
     Optional<Topic> find(String name);
 
-    /** False where a topic was deleted, or recreated under another id. */
+    /** Returns true if a topic has this id, and false if the topic was deleted, or recreated under another id. */
     boolean exists(TopicId id);
 
-    /** False where the topic does not exist, or has no partition of this number. */
+    /** Returns true if the topic exists and has a partition of this number. */
     boolean exists(PartitionId partition);
 
     /**
@@ -38,7 +38,10 @@ public interface TopicCatalog {
         return OptionalLong.empty();
     }
 
-    /** True for the partition of a deleted topic whose restore may lack its last records. */
+    /**
+     * Returns true if the partition belongs to a deleted topic, and may lack its last records once the topic is
+     * restored.
+     */
     default boolean isCutByRestore(PartitionId partition) {
         return restorableEnd(partition).orElse(Long.MAX_VALUE) < Long.MAX_VALUE;
     }

@@ -1,10 +1,12 @@
 package io.lograft.broker.queue;
 
 /**
- * Limits how many records and bytes one queue partition may lease for a {@link QueueAcquireRequest}.
+ * Limits how many records and bytes a consumer of a queue (share group) may acquire from one partition in a
+ * {@link QueueAcquireRequest}.
  *
- * @param isFirst true if the response is still empty, so that a batch above {@code bytesMax} may go into it
- * @param otherWaiterCount how many other workers wait, for whom some of the free keys are left
+ * @param isFirst true if the response is still empty, so that a batch larger than {@code bytesMax} may go into it
+ * @param otherWaiterCount how many other consumers are waiting; some of the record keys that no consumer holds are left
+ *     for them
  */
 public record AcquireLimits(
         int recordsMax,

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Writes and parses the {@code __dlq.errors.*} headers by which a dead letter identifies its original record. Six of
- * them are Kafka's. The others distinguish the record from a later one with the same offset.
+ * Writes and parses the {@code __dlq.errors.*} headers by which a record in a dead-letter topic identifies its original
+ * record. Kafka defines six of these headers. Lograft's additional ones distinguish the original record from a later
+ * one with the same offset.
  */
 public final class DeadLetterHeaders {
     private static final String PREFIX = "__dlq.errors.";
@@ -51,7 +52,10 @@ public final class DeadLetterHeaders {
         return header.key().startsWith(PREFIX);
     }
 
-    /** Empty unless the record is a dead letter of this queue. The last header of a name counts. */
+    /**
+     * Parses a record's dead-letter headers, or returns empty if it is not a dead letter of this queue. If a header is
+     * repeated, the last value is used.
+     */
     public static Optional<ParsedDeadLetter> read(String queue, BatchHeader batch, DecodedRecord record) {
         Map<String, String> headers = new HashMap<>();
         for (RecordHeader header : record.headers()) {

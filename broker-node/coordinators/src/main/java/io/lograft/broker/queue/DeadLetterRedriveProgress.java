@@ -6,7 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Records which dead letters of one dead-letter partition have been redriven.
+ * Records which dead letters of one dead-letter partition have been redriven, that is, offered to the queue's workers
+ * again.
  *
  * @param next all dead letters before this position have been redriven
  * @param chosen later ones that a user has redriven individually

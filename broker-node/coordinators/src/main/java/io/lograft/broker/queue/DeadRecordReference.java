@@ -7,9 +7,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Identifies the original record of a dead letter, so that a redrive can offer it to the workers again.
+ * Identifies the original of a record in a queue's dead-letter topic, so that the original can be delivered to the
+ * queue's workers again (a redrive).
  *
- * @param fingerprint empty if a client has named only the offset, as the SDK of 0.3.0 does
+ * @param fingerprint empty if a client has given only the offset, as the SDK of 0.3.0 does
  */
 public record DeadRecordReference(long offset, Optional<Fingerprint> fingerprint) {
     /**
@@ -20,18 +21,22 @@ public record DeadRecordReference(long offset, Optional<Fingerprint> fingerprint
     public record Origin(TopicId topic, long writerId) {}
 
     /**
-     * What a dead letter stores to identify its original record. The offset is not enough if the topic was recreated or
-     * has lost its tail.
+     * The data that a dead letter stores to identify its original record. The offset is not enough if the topic was
+     * recreated or has lost its tail.
      *
-     * @param topicId empty in a letter of 0.3.0
-     * @param epoch of the record's batch; -1 in a letter of 0.3.0
-     * @param timeMs the record's timestamp, or the time of its death in a letter of 0.3.0
-     * @param digest of the key, value and headers; empty if the letter does not have them
-     * @param writerId the letter's producer id, which follows from the topic's id and changes with a reset
+     * @param topicId the original topic's id; empty if version 0.3.0 wrote the dead letter
+     * @param epoch the leader epoch of the record's batch; -1 if version 0.3.0 wrote the dead letter
+     * @param timeMs the record's timestamp, or the time of its final failure if version 0.3.0 wrote the dead letter
+     * @param digest a hash of the key, value and headers; empty if the dead letter does not have them
+     * @param writerId the dead letter's producer id, which is derived from the topic's id and changes when the queue is
+     *     reset
      */
     public record Fingerprint(Optional<TopicId> topicId, int epoch, long timeMs, OptionalLong digest, long writerId) {}
 
-    /** True if the batch, which has a record at the offset, has the one that died. */
+    /**
+     * Returns true if the batch's record at this reference's offset is the record that was dead-lettered. The batch
+     * must have a record at that offset.
+     */
     public boolean isIn(QueueBatch batch, Origin origin) {
         return fingerprint.map(known -> matches(known, batch, origin)).orElse(true);
     }

@@ -1,9 +1,10 @@
 package io.lograft.broker.queue;
 
 /**
- * A dead letter that a redrive has read from the dead-letter topic, with the source that its headers name.
+ * A record that was read from a queue's dead-letter topic for redelivery (a redrive), with the location of the original
+ * record as parsed from its headers.
  *
- * @param position the position of the dead letter itself
- * @param topic the source topic's name when the record died
+ * @param position the position in the dead-letter topic
+ * @param topic the name that the source topic had when the record was dead-lettered
  */
 public record ParsedDeadLetter(DeadLetterPosition position, String topic, int partition, DeadRecordReference record) {}

@@ -4,10 +4,10 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * A queue worker's request to acquire records. The limits apply to all partitions together.
+ * A consumer's request to acquire records from a queue (share group). The limits apply to all partitions together.
  *
- * @param bytesMax of the batches, unless the first one alone is larger
- * @param isStrict false if the last batch may be leased whole, beyond {@code recordsMax}
+ * @param bytesMax the maximum size of the batches, unless the first one alone is larger
+ * @param isStrict false if the last batch may be acquired whole, beyond {@code recordsMax}
  * @param waitMs how long to wait if there is no record
  */
 public record QueueAcquireRequest(

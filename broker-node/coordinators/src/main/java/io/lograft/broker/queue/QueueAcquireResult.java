@@ -6,13 +6,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The result of a queue worker's acquire request for one partition: the leased records, or an error.
+ * The result of a queue worker's acquire request for one partition: the records now leased to (locked for) that worker,
+ * or an error.
  *
  * @param batches whole batches as they are stored, one in each buffer, in order. They may hold records that are not
  *     leased. Their bytes must not be changed
  * @param ranges the leased records, in order
- * @param leaseMs after this time the records go to another worker, unless they are settled or renewed
- * @param wantsIdleWorker as in {@link QueueLeaseGrant}
+ * @param leaseMs after this time the records go to another worker, unless they are acknowledged, retried, rejected or
+ *     released, or the lease is renewed
+ * @param wantsIdleWorker true if the next record waits for a worker that will process it alone; see
+ *     {@link QueueLeaseGrant}
  */
 public record QueueAcquireResult(
         PartitionId partition,

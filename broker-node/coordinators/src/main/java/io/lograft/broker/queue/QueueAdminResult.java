@@ -4,11 +4,12 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * The result of a {@link QueueAdminCommand} on one partition of a queue.
+ * The result of a {@link QueueAdminCommand} on one partition of a queue (share group).
  *
- * @param status after the command
- * @param blockingRecords for {@code Explain}: up to 20, those with the most records behind them first
- * @param changedCount how many records {@code Retry} or {@code DeadLetterRedrive} has made ready
+ * @param status the partition's status after the command
+ * @param blockingRecords for {@code Explain}: up to 20 unfinished records, starting with those that hold up the most
+ *     later records
+ * @param changedCount how many records {@code Retry} or {@code Redrive} has made ready for delivery
  */
 public record QueueAdminResult(
         ErrorCode error,

@@ -13,9 +13,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A record batch as a queue reads it, with the offset, key hash and due time of each record. It is decoded only if more
- * than its header is needed, and again if the rule for parsing times changes. Control batches and aborted batches count
- * as empty.
+ * A record batch as a queue (share group) reads it: for each record, the offset, the key hash, and the time at which a
+ * delayed record is due. Control batches and aborted batches count as empty.
+ *
+ * <p>The records are decoded only if the batch header is not enough. They are decoded again if the rule for parsing due
+ * times changes.
  */
 public final class QueueBatch {
     public static final long UNREADABLE_TIME = -1;

@@ -1,9 +1,10 @@
 package io.lograft.broker.queue;
 
 /**
- * The monotonic and wall-clock time that is passed into a queue's pure core.
+ * The current monotonic and wall-clock time, as passed to the state machine of a queue (share group), which reads no
+ * clock itself.
  *
- * @param nowMs monotonic, for leases
- * @param wallMs since the Unix epoch, for due times, which outlive a leader
+ * @param nowMs monotonic time, for record leases (acquisition locks)
+ * @param wallMs time since the Unix epoch, for the due times of records, which must survive a leader change
  */
 public record QueueClockReading(long nowMs, long wallMs) {}

@@ -7,12 +7,12 @@ import java.time.OffsetDateTime;
 import java.util.regex.Pattern;
 
 /**
- * Parses the header {@code lograft-deliver-at}, which delays a queue's record. A number's unit is the one that makes it
- * a date from 2001 to 2286, and otherwise milliseconds. Leaders of different versions must parse alike, so a new format
- * needs a new {@link QueueScanSettings rule}. Pure.
+ * The parsed record header {@code lograft-deliver-at}, which delays a record's delivery from a queue. A numeric
+ * timestamp is read in whichever unit gives a date from 2001 to 2286, and otherwise as milliseconds. Leaders that run
+ * different versions must parse alike, so a new format needs a new flag in {@link QueueScanSettings}. Pure.
  *
- * @param dueMs since the Unix epoch; 0 for no delay
- * @param isUnreadable true if the value is meant as a time, but is none
+ * @param dueMs the delivery time since the Unix epoch; 0 for no delay
+ * @param isUnreadable true if the value is meant as a time, but cannot be parsed
  */
 public record QueueDeliveryTime(long dueMs, boolean isUnreadable) {
     static final QueueDeliveryTime NONE = new QueueDeliveryTime(0, false);

@@ -6,8 +6,9 @@ import java.util.List;
 /**
  * The records that one queue partition has leased to a worker in one call.
  *
- * @param isSuspect true if they have failed often, so that no other record should go with them
- * @param wantsIdleWorker true if the next record waits for a worker that asks as {@link WorkerIsolation#ALONE}
+ * @param isSuspect true if these records have failed often, so no other record should be delivered with them
+ * @param wantsIdleWorker true if the partition's next record waits for a worker that holds no other record
+ *     ({@link WorkerIsolation#ALONE})
  */
 public record QueueLeaseGrant(
         List<ByteBuffer> batches, List<QueueLeasedRange> ranges, boolean isSuspect, boolean wantsIdleWorker) {

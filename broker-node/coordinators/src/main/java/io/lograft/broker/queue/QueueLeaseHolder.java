@@ -1,8 +1,8 @@
 package io.lograft.broker.queue;
 
 /**
- * The worker session that holds leases on a queue's records. Compared by identity, because two sessions of one member
- * are different holders.
+ * The worker session that holds leases (acquisition locks) on a queue's records. Compared by identity, because two
+ * sessions of one member are different holders.
  */
 public class QueueLeaseHolder {
     private final String member;

@@ -3,10 +3,11 @@ package io.lograft.broker.queue;
 import io.lograft.model.Isolation;
 
 /**
- * The queue settings that affect how the log is scanned: key order, delays and isolation level. Rereading a range must
- * use the same settings as its first scan.
+ * The settings of a queue (share group) that affect how it scans the log for records to deliver: per-key ordering,
+ * delayed delivery and isolation level. Rereading an offset range must use the same settings as its first scan.
  *
- * @param readsAnyTime false if a delay must be whole milliseconds, as it must for brokers of 0.3.0
+ * @param readsAnyTime true if a record's delivery time header may have any supported format; false if it must be whole
+ *     milliseconds, as in Lograft 0.3.0
  */
 public record QueueScanSettings(boolean isOrdered, boolean hasDelays, Isolation isolation, boolean readsAnyTime) {
 

@@ -4,7 +4,7 @@ package io.lograft.broker.queue;
  * A queue worker's acknowledgement for an inclusive range of offsets: accept, retry, reject, renew, or return untried.
  *
  * @param pauseMs the backoff before a retry; {@link #BY_POLICY} for the queue's configured backoff
- * @param reason goes into the dead letter if the record dies now; may be empty
+ * @param reason goes into the dead letter if this acknowledgement makes the record dead; may be empty
  */
 public record QueueSettlement(long first, long last, Kind kind, long pauseMs, String reason) {
     public static final long BY_POLICY = -1;

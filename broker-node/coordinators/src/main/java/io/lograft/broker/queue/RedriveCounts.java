@@ -1,9 +1,10 @@
 package io.lograft.broker.queue;
 
 /**
- * Counts what a queue partition did with the dead letters of a redrive. Those not counted were skipped.
+ * Counts what a queue partition did during a redrive, which delivers dead-lettered records again. A dead letter that is
+ * in neither count was skipped.
  *
- * @param offered those whose records are ready again
- * @param repeated those that an earlier attempt or redrive had already handled
+ * @param offered the dead letters whose records are ready for delivery again
+ * @param repeated the dead letters that an earlier attempt or redrive had already handled
  */
 public record RedriveCounts(long offered, long repeated) {}

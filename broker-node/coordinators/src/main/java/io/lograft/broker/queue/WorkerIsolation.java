@@ -1,10 +1,12 @@
 package io.lograft.broker.queue;
 
 /**
- * Whether a queue worker processes other records alongside those that it requests. It is used to isolate a record that
- * may be crashing workers. The worker reports it, because it may hold records from several leaders.
+ * Whether a queue worker (share consumer) would process the next record alone or alongside other records. Leaders use
+ * this to isolate a record that may be crashing workers. The worker has to report the value itself, because it may hold
+ * records from several leaders.
  *
- * <p>A <i>lone attempt</i> is the last attempt of a record whose worker was lost during the previous attempt.
+ * <p>The delivery to be isolated is called a <i>lone attempt</i>: the last allowed delivery of a record whose worker
+ * was lost during the previous delivery.
  */
 public enum WorkerIsolation {
     /** The client does not report it, so it gets lone attempts like other last attempts. */

@@ -11,8 +11,8 @@ import java.util.Set;
 
 /**
  * Queues the commit and abort markers that are still to be written for one transactional id. Each partition or group
- * gets its markers one at a time and in order, because one that overtook another would end the earlier transaction with
- * the wrong outcome. Owned by: the shard's loop.
+ * gets its markers one at a time and in order, because a marker that overtook another would end the earlier transaction
+ * with the wrong outcome. Owned by: the event loop of the id's {@code __transaction_state} partition.
  */
 final class PendingTransactionMarkers {
     private final Map<TransactionParticipant, Deque<TransactionDecision>> queues = new LinkedHashMap<>();

@@ -9,9 +9,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Lets the transaction coordinator detect that a topic was deleted or restored during an open transaction. Unless the
- * topic was sealed first, which needs metadata version 7, a restore lacks all of that transaction's records, because
- * they were never uploaded. The transaction must then not commit in its other topics.
+ * Lets the transaction coordinator detect that a topic was deleted, or restored from remote storage, during an open
+ * transaction. Records of open transactions are not uploaded, so the restored topic lacks them. The transaction must
+ * then not commit in its other topics.
+ *
+ * <p>The exception is a topic that was sealed on deletion, meaning that its replicas were kept until the last records
+ * were uploaded. Sealing needs metadata version 7.
  */
 public interface TopicIncarnationLookup {
     /**

@@ -6,7 +6,10 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.model.TopicId;
 import java.util.Set;
 
-/** An action that the pure transaction coordinator returns for its shell to carry out, in order. */
+/**
+ * An action that the transaction coordinator's state machine requests, as it does no I/O itself. Its runtime carries
+ * out the actions in order.
+ */
 public sealed interface TransactionEffect {
 
     /** Append the record. The shard has applied it already. */

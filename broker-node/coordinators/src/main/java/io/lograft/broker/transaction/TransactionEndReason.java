@@ -1,6 +1,6 @@
 package io.lograft.broker.transaction;
 
-/** How a transaction ended at its coordinator. All but the first are aborts. */
+/** How a transaction ended at its coordinator. Every value except {@code COMMIT} is an abort. */
 public enum TransactionEndReason {
     /** Its producer committed it. */
     COMMIT,

@@ -18,13 +18,13 @@ public record TransactionListFilter(
     private static final int LOOKED_UP_MAX = 10_000;
 
     /**
-     * What one shard has found in one step, sorted by id.
+     * The transactional ids that one coordinator shard has found in one step of a listing, sorted by id.
      *
-     * @param stoppedAt the last id that was looked at; empty if there are no more
+     * @param stoppedAt the last id that was examined; empty if there are no more
      */
     public record Slice(List<TransactionalIdOverview> found, Optional<String> stoppedAt) {}
 
-    /** True if no index narrows the search, so that it looks at all ids. */
+    /** Returns true if no index narrows the search, so that all transactional ids must be scanned. */
     public boolean isScan() {
         return !isOpenOnly && !isByProducerId();
     }

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Handles the transaction coordinator's requests about participants (partitions and groups): adding them to a
- * transaction, verifying their writes, and resolving transactions that are left open at them.
+ * Handles requests to the transaction coordinator that concern participants, the partitions and groups that a
+ * transaction writes to. The requests add participants to a transaction, verify a write to a participant, or resolve a
+ * transaction that a participant still has open.
  */
 final class TransactionParticipantHandler {
     /** With the next two, this keeps an id's record below the size of a batch. */

@@ -2,7 +2,10 @@ package io.lograft.broker.transaction;
 
 import java.util.Optional;
 
-/** A record of {@code __transaction_state}. It replaces the earlier ones of its id; without an image it removes the id. */
+/**
+ * A record of {@code __transaction_state}, with the state ({@code image}) of one transactional id. It replaces all
+ * earlier records of that id. A record without a state is a tombstone, which removes the id.
+ */
 public record TransactionRecord(String transactionalId, Optional<TransactionalIdImage> image) {
     /**
      * Changes nothing, as no transactional id is empty. Its commit proves that the coordinator was not deposed, and so

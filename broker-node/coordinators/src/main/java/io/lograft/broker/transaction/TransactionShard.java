@@ -14,15 +14,18 @@ import java.util.function.Consumer;
  * The transaction coordinator's pure state machine for all transactional ids of one partition of
  * {@code __transaction_state}.
  *
- * <p>Every record of the partition is {@linkplain #replay replayed}, {@link #loaded} is called once, and then requests
- * are handled. A decision changes the state at once. The shell responds and sends markers only when it is committed,
- * and discards the shard if it cannot be.
+ * <p>The caller {@linkplain #replay replays} every record of the partition, calls {@link #loaded} once, and then passes
+ * in requests. A request changes the in-memory state at once. The caller responds and sends markers only after the
+ * change is committed to the partition, and discards this instance if the commit fails.
+ *
+ * <p>A transactional id goes through these states:
  *
  * <pre>
  *   idle ──add──▶ open ──commit, abort, timeout, Init──▶ idle, with markers pending ──all written──▶ idle
  * </pre>
  *
- * <p>The next transaction may begin while markers are pending. Owned by: the shard's loop.
+ * <p>The next transaction may begin while markers are pending. Owned by: the coordinator's event loop for that
+ * partition.
  */
 public final class TransactionShard {
     /** After loading, an open transaction has at least this long: its producer could not end it meanwhile. */
@@ -197,7 +200,10 @@ public final class TransactionShard {
         }
     }
 
-    /** One step of a listing, which looks at the next few ids after this one. The first step is after "". */
+    /**
+     * Returns one page of a listing, by filtering the next few transactional ids that follow {@code after}. Pass an
+     * empty string for the first page.
+     */
     public TransactionListFilter.Slice list(TransactionListFilter search, String after) {
         List<TransactionalIdState> next = ids.candidates(search, after, IDS_IN_A_SLICE);
         return new TransactionListFilter.Slice(

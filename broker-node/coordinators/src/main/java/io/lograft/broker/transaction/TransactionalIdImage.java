@@ -23,12 +23,12 @@ import java.util.stream.Stream;
 /**
  * The persisted state of one transactional id in the transaction coordinator. Immutable.
  *
- * @param producer the only id and epoch that may write now
- * @param predecessor the previous id and epoch, if their holder may learn the current ones. It may unless a new
- *     producer has fenced it
- * @param number of the newest transaction of the producer id, 0 before the first
+ * @param producer the only producer id and epoch that may write now
+ * @param predecessor the previous id and epoch, whose holder may still obtain the current ones; empty if there were
+ *     none, or if a new producer has fenced that holder
+ * @param number the number of the newest transaction of the producer id, 0 before the first
  * @param ended the newest ended transaction, preceded by older ones that still have pending markers
- * @param updatedAtMs by the wall clock
+ * @param updatedAtMs the wall-clock time of the last update
  */
 public record TransactionalIdImage(
         ProducerEpoch producer,

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Indexes the transactional ids of one coordinator shard by name, producer id and deadline. All changes pass through
- * here, so that the indexes agree. Owned by: the shard's loop.
+ * Indexes the transactional ids of one transaction coordinator shard (one partition of {@code __transaction_state}) by
+ * name, producer id and deadline. All changes pass through here, so that the indexes agree. Owned by: the shard's loop.
  */
 final class TransactionalIdIndex {
     /** The measured memory of an idle id, without the characters of its name. */

@@ -19,8 +19,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The coordinator's mutable state for one transactional id: its persisted image, its pending markers, and the responses
- * that wait for them. Owned by: the shard's loop.
+ * The transaction coordinator's mutable state for one transactional id: the persisted state, the commit or abort
+ * markers still to be written, and the responses that wait for those markers. Owned by: the event loop of its
+ * {@code __transaction_state} partition.
  */
 final class TransactionalIdState {
     /** How long a response waits for markers. Then the client gets the reason, and retries. */

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The authenticated sender of a request, with methods to check its permissions and charge its quotas. The methods that
- * return a failure are for resources that a request names, and are audited.
+ * The authenticated sender of a request, with methods to check its permissions and charge its quotas. Use the
+ * {@code authorize} methods for resources that the request names explicitly. Unlike the {@code may} methods, they are
+ * audited.
  *
  * @param request the request type, for the audit log
  * @param isCharged whether another broker has already charged the request to the quotas

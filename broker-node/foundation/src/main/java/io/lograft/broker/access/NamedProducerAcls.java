@@ -14,17 +14,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the {@code transactional-id} on which a named producer needs the right to write. Unlike other resources, a name
- * is free until a stored ACL guards it:
+ * Decides whether a user needs an ACL to write as a named producer (a producer with a client-chosen name, which avoids
+ * duplicates across restarts). The name is authorized as a {@code transactional-id} resource. Unlike other resources, a
+ * name needs write permission only once a stored ACL covers it:
  *
  * <ul>
- *   <li>An ACL that spells a name out guards it against all users.
- *   <li>An ACL that denies a prefix or {@code *} guards those names against its own users.
- *   <li>An ACL that allows a prefix or {@code *} guards those names against all users. This waits for {@link
- *       Feature#PRODUCER_NAMES_BY_USER}, since running producers may lack an ACL that they did not need before.
+ *   <li>If an ACL has the exact name, all users need permission.
+ *   <li>If a deny ACL matches by prefix or {@code *}, the users to whom that ACL applies need permission.
+ *   <li>If an allow ACL matches by prefix or {@code *}, all users need permission. This rule applies only with
+ *       {@link Feature#PRODUCER_NAMES_BY_USER}, since running producers may lack an ACL that they did not need before.
  * </ul>
  *
- * Immutable and pure.
+ * <p>Immutable and pure.
  */
 public final class NamedProducerAcls {
     private static final Resource ANY_NAME = Resource.transactionalId(Names.ANY);

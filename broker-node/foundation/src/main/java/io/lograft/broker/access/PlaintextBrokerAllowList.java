@@ -7,11 +7,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Tracks the brokers that may connect in plaintext although this broker requires TLS. They are those that recently
- * reported, over TLS, that their security mode is optional.
+ * Tracks the brokers that may connect in plaintext although this broker requires TLS. A broker qualifies if it recently
+ * reported, over TLS, that its {@code security.mode} is {@code optional}.
  *
- * <p>Such a broker lets every client do everything anyway, and without this exception the last rolling restart would
- * split the cluster. Thread-safe.
+ * <p>Without this exception, the rolling restart that makes TLS required would cut the restarted brokers off from the
+ * others. The cluster is unprotected until that restart ends anyway, because a broker in optional mode lets every
+ * client do everything. Thread-safe.
  */
 public final class PlaintextBrokerAllowList {
     private static final long VALIDITY_MS = 10_000;

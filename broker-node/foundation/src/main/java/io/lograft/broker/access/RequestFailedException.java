@@ -5,9 +5,9 @@ import io.lograft.model.Failure;
 import io.lograft.model.FutureErrors;
 
 /**
- * The broker's one exception for a {@link Failure}. It carries the failure to the front that responds. The message is
- * for the caller, so it contains no secret and no other user's permissions. There is no stack trace, because
- * unauthenticated clients can cause any number of these.
+ * Thrown in the broker to fail a request. It carries a {@link Failure} to the protocol layer (gRPC, Kafka or HTTP) that
+ * sends the response. The message is for the caller, so it contains no secret and no other user's permissions. There is
+ * no stack trace, because unauthenticated clients can cause any number of these.
  */
 public final class RequestFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -5,11 +5,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Delays the requests of one connection or gRPC call while its quota is exceeded.
+ * Delays the requests of one connection or gRPC call while the client's quota is exceeded.
  *
- * <p>A waiting request uses a memory budget that all clients of the broker share. If that is full, the request is
- * served at once "on credit", and the caller must stop reading from the client until the debt is paid. The wait is
- * split into short steps, so that a raised quota takes effect at once.
+ * <p>A delayed request counts against a memory budget that all clients of the broker share. If the budget is exhausted,
+ * the request is served at once ("on credit"), and the caller must instead stop reading from the client until the
+ * client is within its quota again. A delay is split into short steps, so that a raised quota takes effect at once.
  *
  * <p>Not thread-safe, except for {@link #isOnCredit}.
  */
@@ -77,7 +77,10 @@ public final class RequestQuotaThrottle {
         }
     }
 
-    /** True from a request that is served on credit until its debt is settled. Any thread. */
+    /**
+     * Returns true if a request was served despite an exceeded quota, and that debt is not paid yet. Any thread may
+     * call it.
+     */
     public boolean isOnCredit() {
         return debt != null;
     }

@@ -15,12 +15,13 @@ import java.util.Set;
 /**
  * Tracks a broker's connections, and decides which to reject or close when a limit is reached.
  *
- * <p>Clients, brokers and probes use the same port and look alike at first, so every connection starts in
- * {@link PendingConnections}. The client limits apply when it authenticates. Brokers are exempt, but those without a
- * certificate have a separate limit.
+ * <p>Clients, brokers and health probes use the same port and look alike at first, so every connection starts in
+ * {@link PendingConnections}. The client limits apply once a connection authenticates. Brokers are exempt, but those
+ * without a certificate have a separate limit.
  *
- * <p>If all slots are taken and one tenant has more than half, its newest connection is closed in favour of another
- * tenant's. So a single user can use the whole limit, but cannot lock others out.
+ * <p>If all slots are taken and one tenant (a user, or the IP address of an anonymous client) has more than half, that
+ * tenant's newest connection is closed in favour of another tenant's. So a single user can use the whole limit, but
+ * cannot lock others out.
  *
  * <p>Pure, and not thread-safe.
  *
@@ -209,7 +210,10 @@ public final class ConnectionLimitTracker<C> {
         return Optional.of(new Closing<>(oldest, ResourceLimitKind.UNVERIFIED_BROKERS, why));
     }
 
-    /** As {@link #admitBroker}, for a connection without a certificate. */
+    /**
+     * Marks a connection as a broker's although it has shown no certificate. Like {@link #admitBroker}, returns false
+     * if the connection is closed, or if even the reserved connections are used up.
+     */
     public boolean admitUnverified(C connection, String address) {
         if (!brokers.contains(connection) && admitBroker(connection)) {
             unverified.add(connection, address);

@@ -7,7 +7,7 @@ package io.lograft.broker.budget;
  * @param reserve how many of those are kept for brokers and unauthenticated connections
  * @param clientsMax the limit on authenticated client connections
  * @param unauthenticatedMax the limit on connections that have not authenticated yet
- * @param httpMax the limit for the HTTP port, which is separate so that probes get through
+ * @param httpMax the limit for the HTTP port, which is separate so that health probes get through
  */
 public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int unauthenticatedMax, int httpMax) {
     /** A connection that is proxied to another port takes its own descriptor, and both ends of a second connection. */

@@ -4,7 +4,7 @@ import io.lograft.broker.usage.ClientKey;
 import io.lograft.model.Failure;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds the heap of all groups that a broker coordinates. Safe for use by several threads. */
+/** Limits the heap memory used by all groups that a broker coordinates. Thread-safe. */
 public final class GroupCoordinatorMemoryBudget {
     private static final int HEAP_PARTS = 8;
     /** Existing groups must keep working when a full broker takes over those of another. */

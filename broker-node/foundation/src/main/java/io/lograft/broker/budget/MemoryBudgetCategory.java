@@ -1,11 +1,12 @@
 package io.lograft.broker.budget;
 
 /**
- * The kinds of broker memory that clients can fill, each with its budget. The budgets fit even if all are full at once.
- * Heap and network buffers are two areas of equal size, because the JVM allows as much of one as of the other.
+ * The kinds of broker memory that clients can fill, each with its budget. The budgets fit in the JVM's memory even if
+ * all are full at once. The heap and the off-heap network buffers are budgeted as two areas of equal size, because the
+ * JVM allows as much direct memory as heap.
  *
  * <p>Each category has a size for the smallest supported heap, plus a percentage of any heap beyond that. In the
- * smallest heap, most goes to the categories that must hold the largest request or batch.
+ * smallest heap, most of the memory goes to the categories that must hold the largest request or batch.
  */
 public enum MemoryBudgetCategory {
     /** One user's share takes a decompressed batch of 64 MiB. */
@@ -31,7 +32,9 @@ public enum MemoryBudgetCategory {
     /** One user's share takes a record of 64 MiB. */
     RESPONSES(Area.BUFFERS, 90, 15),
     ORDINARY_REQUESTS(Area.BUFFERS, 40, 17),
-    /** What streams on high-latency links may receive beyond their initial flow-control windows. */
+    /**
+     * Memory for the bytes that streams on high-latency links may receive beyond their initial flow-control windows.
+     */
     GROWN_WINDOWS(Area.BUFFERS, 0, 8),
     /** One user's share takes a gRPC request of 16 MiB. */
     LARGE_REQUESTS(Area.BUFFERS, 24, 8),

@@ -15,11 +15,13 @@ import java.util.function.ToLongFunction;
  * Bounds the producer states of all logs of a broker. A state is what one replica remembers of one producer.
  *
  * <ol>
- *   <li>From half of the budget on, idle producers expire ever sooner. All logs apply the same age, so the longest idle
- *       go first.
- *   <li>When the budget is full, each tenant may add only a few more, and leaders refuse its further new producers.
+ *   <li>Once half of the budget is used, idle producers expire sooner the fuller it gets. All logs apply the same idle
+ *       limit, so the longest idle go first.
+ *   <li>When the budget is full, each tenant (a user, or an anonymous client's address) may add only a few more states,
+ *       and leaders refuse its further new producers.
  *   <li>A follower, or a log that is being opened, can refuse nothing. At one and a half times the budget, the logs
- *       with the most states drop their oldest unnamed ones. Named ones go only if they alone would fill the heap.
+ *       with the most states drop their oldest ones. The states of named producers, which deduplicate across restarts
+ *       under a name that the application chose, are dropped only if they alone would fill the heap.
  * </ol>
  *
  * <p>Safe for use by several threads.
@@ -172,7 +174,10 @@ public final class ProducerStateBudget {
             isLed = false;
         }
 
-        /** True if this log has to drop unnamed producers. */
+        /**
+         * Returns whether this log must evict the states of ordinary (unnamed) producers to keep the broker within its
+         * budget.
+         */
         public boolean isOverflowing() {
             long named = namedStates.get();
             double keptMax = Math.max(statesMax * KEPT_UP_TO - named, statesMax * UNNAMED_KEPT_MIN);
@@ -183,7 +188,10 @@ public final class ProducerStateBudget {
             return namedStates.get() > namesMax && exceeds(namesMax, account -> account.namedCount);
         }
 
-        /** True if the broker would have too many even if no log had more than this one. */
+        /**
+         * Returns whether the broker would hold more than {@code keptMax} producer states even if every log were capped
+         * at this log's count.
+         */
         private boolean exceeds(double keptMax, ToLongFunction<Account> counts) {
             long own = counts.applyAsLong(this);
             return own * accounts.size() > keptMax

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A memory budget that tenants share as in a {@link TenantFairSharePool}, but in which requests wait instead of being
- * rejected.
+ * A memory budget that tenants (users, or the addresses of anonymous clients) share. Each tenant is limited to a share,
+ * as in a {@link TenantFairSharePool}, but requests wait instead of being rejected.
  *
- * <p>Each tenant's requests are granted in order, and tenants are served round-robin. A tenant that waits for its own
- * share blocks no other. A tenant that holds little needs only free bytes, and keeps its turn until there are enough,
- * so small requests cannot starve a large one.
+ * <p>Each tenant's requests are granted in order, and tenants are served round-robin. A tenant that waits because its
+ * share is used up blocks no other tenant. A tenant that holds little waits only for free bytes, and keeps its turn
+ * until there are enough, so small requests cannot starve a large one.
  *
- * <p>A request larger than a share counts as one share. So it is granted, and leaves room for other tenants.
+ * <p>A request larger than a share is charged as exactly one share. So it can still be granted, and leaves room for
+ * other tenants.
  *
  * <p>Thread-safe. While no tenant waits, taking and releasing cost one lock and no allocation.
  */

@@ -127,7 +127,10 @@ public final class TenantFairSharePool {
             }
         }
 
-        /** True if the tenant could take so much more now. Takes no lock. */
+        /**
+         * Returns true if the tenant could take {@code more} from the pool now, in addition to what it holds. Takes no
+         * lock.
+         */
         public boolean hasRoom(long more) {
             Account own = account;
             return own == null || allows(own.held.get() + more, held.get() + more);

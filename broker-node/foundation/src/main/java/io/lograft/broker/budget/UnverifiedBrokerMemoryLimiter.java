@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the memory of connections that claim to be from a broker but have no certificate. Real brokers are among them,
- * so no request is rejected. If their total is too high, the largest connection of the address that holds most is
- * closed. Thread-safe.
+ * Limits the memory of connections that claim to be from a broker but have no certificate. Some of these connections
+ * are from real brokers, so no request is rejected. Instead, when their total memory is too high, the limiter finds the
+ * address that uses the most, and closes that address's largest connection. Thread-safe.
  *
  * @param <C> a connection
  */

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * A thread pool that runs a limited number of blocking tasks at a time, such as flushes, recovery and deletions. Its
- * callers bound the queue (one flush round per partition, one recovery per replica).
+ * task queue has no limit, so callers must bound what they submit, for example to one flush per partition and one
+ * recovery per replica at a time.
  */
 public final class BlockingTaskPool implements Executor, AutoCloseable {
     private final int runningMax;

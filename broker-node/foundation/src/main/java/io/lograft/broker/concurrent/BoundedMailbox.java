@@ -3,9 +3,10 @@ package io.lograft.broker.concurrent;
 import java.util.ArrayDeque;
 
 /**
- * The queue in front of an event loop. Several threads put, one thread takes. There are two ways in: {@link #offer} is for new work
- * from outside and refuses when the mailbox is full; {@link #put} is for a task that follows from work already accepted
- * (a finished flush, a broken stream) and is never refused, since its amount is bounded by that work.
+ * The task queue of an event loop. Several threads add tasks, and one thread takes them. {@link #offer} adds new work
+ * from outside, and refuses it when the queue is full. {@link #put} adds a follow-up to work already accepted, such as
+ * the completion of a flush or the failure of a gRPC stream. Follow-ups are never refused, because the accepted work
+ * bounds their number.
  */
 final class BoundedMailbox {
     private final int tasksMax;
@@ -20,7 +21,7 @@ final class BoundedMailbox {
         this.tasksMax = tasksMax;
     }
 
-    /** False when the mailbox is full or closed; the task is not kept then. */
+    /** Adds the task and returns true, or returns false without adding it if the mailbox is full or closed. */
     boolean offer(Runnable task) {
         synchronized (lock) {
             if (isClosed || waiting.size() >= tasksMax) {
@@ -31,7 +32,7 @@ final class BoundedMailbox {
         }
     }
 
-    /** False only when the mailbox is closed. */
+    /** Adds the task even if the mailbox is full. Returns false only if the mailbox is closed. */
     boolean put(Runnable task) {
         synchronized (lock) {
             if (isClosed) {

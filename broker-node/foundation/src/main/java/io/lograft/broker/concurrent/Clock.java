@@ -24,7 +24,10 @@ public interface Clock {
     /** Milliseconds since the Unix epoch: for timestamps of records, never for intervals. */
     long wallMs();
 
-    /** True for a moment after the time of day has jumped, in which {@link #wallMs} may still be the former time. */
+    /**
+     * Returns true for a moment after the wall clock has jumped, during which {@link #wallMs} may still return the
+     * former time.
+     */
     default boolean hasJustJumped() {
         return false;
     }

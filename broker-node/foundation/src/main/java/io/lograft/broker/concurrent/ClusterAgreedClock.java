@@ -4,12 +4,12 @@ package io.lograft.broker.concurrent;
  * A clock that follows the majority of brokers when the local wall clock is wrong, and knows whether time can be
  * trusted for age-based deletion.
  *
- * <p>Each heartbeat response from the controller carries the time that most brokers agree on. It replaces the local
- * time if they differ by more than a minute. So a wrong clock neither stamps records with a long-past time, nor treats
- * new records as old.
+ * <p>Each heartbeat response from the controller carries the time that most brokers agree on. That time replaces the
+ * local time if the two differ by more than a minute. So a wrong local clock neither stamps records with a long-past
+ * time, nor treats new records as old.
  *
- * <p>A clock that jumps was wrong before or is wrong now, and all brokers' clocks may be set together. So after a jump,
- * nothing is deleted by age for a while, whatever the other brokers report. Thread-safe.
+ * <p>After the clock jumps, nothing is deleted by age for a while, because either the old or the new time is wrong.
+ * This holds even if the other brokers agree, since all clocks may have been set together. Thread-safe.
  */
 public final class ClusterAgreedClock implements Clock {
     /** A larger difference between two clocks cannot be explained by delays. */

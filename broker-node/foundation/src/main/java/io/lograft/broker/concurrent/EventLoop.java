@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Runs tasks one after the other: those that other threads send, and timers. Objects that belong to a loop need no
- * locks. A loop has a thread of its own, or is a {@link SharedThreadEventLoop}.
+ * An event loop, which runs submitted tasks and timers one at a time. Objects that belong to a loop need no locks. A
+ * loop has a thread of its own, or is a {@link SharedThreadEventLoop}.
  *
  * <p>Tasks must not block on network, fsync or another loop. A task that throws means that one of our invariants is
  * broken: the loop gives the throwable to the fatal handler, which is expected to end the process, and stops.
@@ -100,7 +100,7 @@ public final class EventLoop implements Executor, AutoCloseable {
         }
     }
 
-    /** True once it is closed and has run all its tasks. For the thread that runs it. */
+    /** Returns whether the loop is closed and has run all its tasks. Only the loop's thread may call this. */
     boolean isDone() {
         return taken.isEmpty() && mailbox.isClosedAndEmpty();
     }
@@ -109,7 +109,7 @@ public final class EventLoop implements Executor, AutoCloseable {
         return clock;
     }
 
-    /** True on the loop's own thread. */
+    /** Returns whether the caller runs on the loop's thread. */
     public boolean isInLoop() {
         return Thread.currentThread() == thread;
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.concurrent;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A value that is computed on first use. Thread-safe: other threads wait for the first. */
+/** A value that is computed on first use. Thread-safe: while one thread computes the value, the others wait. */
 public final class Lazy<T> {
     private final Supplier<T> factory;
     private T instance;

@@ -5,8 +5,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * A periodic task that skips its turn while its last run has not ended, so that runs do not pile up behind a hung disk.
- * For one thread at a time.
+ * A periodic task that is skipped while its previous run has not ended, so that runs do not pile up behind a hung disk.
+ * Only one thread at a time may trigger it.
  */
 public final class NonOverlappingTask implements Runnable {
     private final Supplier<CompletableFuture<?>> start;

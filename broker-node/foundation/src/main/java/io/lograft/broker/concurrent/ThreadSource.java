@@ -3,8 +3,8 @@ package io.lograft.broker.concurrent;
 import java.util.concurrent.Executor;
 
 /**
- * Gives a broker its threads: {@link PlatformThreadSource}, or the simulator's, which all run in one under virtual
- * time.
+ * Creates a broker's event loops and executors. {@link PlatformThreadSource} uses real threads, while the simulator's
+ * implementation runs everything on one thread under virtual time.
  */
 public interface ThreadSource {
     EventLoop loop(String name, Clock clock);

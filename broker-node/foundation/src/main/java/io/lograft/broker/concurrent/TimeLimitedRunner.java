@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs third-party code that may hang with a timeout, so that a process's shutdown always finishes. Stateless. */
+/** Puts a timeout on third-party code that may hang, so that a process's shutdown always finishes. Stateless. */
 public final class TimeLimitedRunner {
     private TimeLimitedRunner() {}
 

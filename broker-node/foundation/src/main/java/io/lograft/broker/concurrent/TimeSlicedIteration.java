@@ -5,8 +5,8 @@ import java.util.Iterator;
 import java.util.function.Consumer;
 
 /**
- * Iterates over many items on an event loop, in time slices, because each visit may block on the disk. Between slices,
- * the loop's other tasks and the sockets of its {@link EventLoopCarrierThread} are served. Owned by: that loop.
+ * Iterates over many items on an event loop, in time slices, because processing an item may block on the disk. Between
+ * slices, the loop's other tasks and the sockets of its {@link EventLoopCarrierThread} are served. Owned by: that loop.
  */
 public final class TimeSlicedIteration<T> {
     private final EventLoop loop;

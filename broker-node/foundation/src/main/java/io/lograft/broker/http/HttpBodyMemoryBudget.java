@@ -4,9 +4,10 @@ import io.lograft.broker.budget.TenantFairSharePool;
 
 /**
  * Limits the size and total memory of the request bodies at one HTTP port. The senders are not authenticated yet, so
- * the memory is shared by address.
+ * the memory is divided among their IP addresses.
  *
- * @param largeBytes is charged for a body above {@link #SMALL_BYTES_MAX} as it arrives, until its handler has returned
+ * @param largeBytes the pool for bodies larger than {@link #SMALL_BYTES_MAX}. Their bytes are charged as they arrive,
+ *     and released when the handler has returned
  */
 record HttpBodyMemoryBudget(int bytesMax, TenantFairSharePool largeBytes) {
     static final int SMALL_BYTES_MAX = 64 << 10;

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
-/** The HTTP port of a broker. It takes TLS and plaintext alike, so that probes need no certificate. */
+/**
+ * The HTTP listener of a broker. It accepts both TLS and plaintext on one port, so that health probes need no
+ * certificate.
+ */
 public final class HttpPort implements AutoCloseable {
     private final TcpListener port;
 

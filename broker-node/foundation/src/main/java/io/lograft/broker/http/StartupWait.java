@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a starting broker waits for. {@code /readyz} lists these in a header, for the command that started it. */
+/**
+ * A reason why a starting broker is not ready yet. {@code /readyz} lists the current reasons in an HTTP header, which
+ * is read by the CLI command that started the broker.
+ */
 public enum StartupWait {
     /** It recovers its logs. */
     LOG_RECOVERY,

@@ -52,7 +52,7 @@ public record WebRequest(
         return content.toStringUtf8();
     }
 
-    /** True for GET and HEAD. */
+    /** Returns true if the HTTP method is GET or HEAD. */
     public boolean isRead() {
         return HttpRouter.READS.contains(method);
     }

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * An HTTP response. The port adds the length and the date, and leaves the body out for HEAD.
+ * An HTTP response. The broker's HTTP server adds the length and date headers, and leaves the body out for HEAD.
  *
  * @param onEnd runs once on a network loop, when the response is sent or its connection is closed
  */

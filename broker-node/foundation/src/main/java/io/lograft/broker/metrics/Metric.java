@@ -3,8 +3,9 @@ package io.lograft.broker.metrics;
 import java.util.List;
 
 /**
- * The metrics of a broker, each defined once. The help text of a scrape and {@code docs/reference/metrics.md} follow from
- * this table. The unit is the last word of a name.
+ * Defines a broker's metrics, except for the standard ones of the JVM, the process and the gRPC server. The help text
+ * in the scraped output and {@code docs/reference/metrics.md} are derived from these definitions. The last word of a
+ * metric's name is its unit.
  */
 public enum Metric {
     OFFLINE(Section.CLUSTER, Type.GAUGE, "lograft_offline_partitions", "Partitions without a leader."),

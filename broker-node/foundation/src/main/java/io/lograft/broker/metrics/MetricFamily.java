@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Formats the values of one metric for one scrape, in the Prometheus text format. Used for topics and groups, which
- * come and go and may number tens of thousands, so that they do not permanently occupy the registry. Not thread-safe.
+ * Formats the values of one metric for one scrape, in the Prometheus text format. Per-topic and per-group metrics use
+ * it instead of staying in the metrics registry, because topics and groups come and go, and may number tens of
+ * thousands. Not thread-safe.
  */
 public final class MetricFamily {
     private final String name;

@@ -5,11 +5,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts times in fixed buckets. All brokers have the same buckets, so their counts add up. Recording takes two
- * increments and allocates nothing. Safe for use by several threads.
+ * A histogram of durations for the broker's latency metrics, with fixed buckets. All brokers have the same buckets, so
+ * their counts add up. Recording takes two increments and allocates nothing. Safe for use by several threads.
  *
- * <p>A timer of Micrometer would add a {@code _max} series, and write the bound 0.00025 as {@code 2.5E-4}, which
- * changes the labels that queries select.
+ * <p>Micrometer's timer is not used, because it would add a {@code _max} series, and write the bound 0.00025 as
+ * {@code 2.5E-4}, which changes the labels that queries select.
  */
 public final class TimeHistogram {
     private static final long[] BOUNDS_MICROS = {

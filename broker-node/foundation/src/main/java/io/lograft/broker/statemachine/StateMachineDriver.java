@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Delivers events to a state machine one at a time, and has each event's effects executed in order before the next. An
- * event that an effect causes waits for its turn. A failed effect drops the effects behind it, and its failure is the
- * next event. Owned by: the machine's loop.
+ * Runs a {@link StateMachine}: delivers one event at a time, and has the resulting effects (requested actions) executed
+ * in order before the next event. An event raised during an effect is queued. If an effect fails, the remaining effects
+ * are dropped, and the failure is delivered as the next event. Owned by: the machine's loop.
  */
 public final class StateMachineDriver<E, F> {
     /** Executes effects. */

@@ -1,8 +1,9 @@
 package io.lograft.broker.statemachine;
 
 /**
- * A hook between a state machine and the shell that executes its effects. A real broker uses none. The simulator uses
- * it to check invariants, and to inject bugs that its checks must find.
+ * A hook between a state machine and the code that carries out the actions that the state machine returns. A real
+ * broker installs no hook. The simulator installs hooks to check invariants, and to inject bugs that those checks must
+ * find.
  */
 public interface StateMachineInterceptor<E, F> {
     static <E, F> StateMachineInterceptor<E, F> none() {

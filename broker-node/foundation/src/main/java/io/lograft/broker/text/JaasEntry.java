@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One login module of a Kafka broker, from {@code sasl.jaas.config} or from a JAAS file. The JDK and Kafka read these with
- * the same tokenizer, so quotes, escapes and comments mean here what they mean there. Pure.
+ * One login module of a Kafka broker, from {@code sasl.jaas.config} or from a JAAS file. It is parsed with the
+ * tokenizer that the JDK and Kafka use, so quotes, escapes and comments have the same meaning as in Kafka. Pure.
  */
 public record JaasEntry(String module, Map<String, String> options) {
     private static final String USER = "user_";
@@ -72,7 +72,7 @@ public record JaasEntry(String module, Map<String, String> options) {
                 "its line " + words.lineno() + " is not like: MODULE required NAME=\"VALUE\" …;");
     }
 
-    /** True for the name of a setting, or of a variable, whose value is such an entry. */
+    /** Returns true if the setting or variable with this name holds a JAAS entry, as {@code sasl.jaas.config} does. */
     public static boolean isSetting(String name) {
         return name.matches("(?i)(.*[._])?sasl[._]jaas[._]config");
     }

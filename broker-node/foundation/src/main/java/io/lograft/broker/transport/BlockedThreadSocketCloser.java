@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the connections that a blocked network thread cannot serve, and cannot close either. A Kafka client would
- * otherwise wait for its request timeout before it looks for the new leader.
+ * Shuts down the sockets of a blocked network thread, which can neither serve nor close its connections. A Kafka client
+ * would otherwise wait for its request timeout before it looks for the new leader.
  *
- * <p>Only the socket is shut down here. Its own thread closes the channel once it runs again. That needs Netty's native
- * transport, so nothing is ended on other systems than Linux.
+ * <p>Only the socket is shut down here. The blocked thread closes the Netty channel once it runs again. The shutdown
+ * needs Netty's native transport, so it works only on Linux.
  */
 public final class BlockedThreadSocketCloser {
     /** The interval between calls of {@link #tick}. A thread that runs no task within it counts as blocked. */

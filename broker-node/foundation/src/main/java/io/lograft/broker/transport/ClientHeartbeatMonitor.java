@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the gRPC connection of a client that has opted in to heartbeats and then sends nothing, so that a frozen queue
- * worker loses its records.
+ * Closes the gRPC connection of a client that has opted in to heartbeats and then sends nothing. This releases the
+ * records held by a frozen queue worker.
  *
- * <p>Any bytes count, including the gRPC pings that some clients send while their application is blocked. The broker
- * does not ping every client, because a busy single-threaded one could not respond.
+ * <p>Any received bytes count as a heartbeat, including the gRPC pings that some clients send while their application
+ * is blocked. The broker does not simply ping every client, because a busy single-threaded client could not respond.
  *
  * <p>Owned by: the connection's network loop.
  */

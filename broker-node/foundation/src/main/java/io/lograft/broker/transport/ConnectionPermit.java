@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One connection's slot in the broker's {@link ConnectionAdmission}, with its memory leases. These are charged to the
- * client's address until it authenticates, and to its first user afterwards.
+ * One connection's slot under the broker's connection limits ({@link ConnectionAdmission}), with the memory reserved
+ * for it. The memory is charged to the client's address at first, and then to the first user who authenticates on the
+ * connection.
  *
- * <p>A broker's connection has no memory limits, because replication must continue while clients are rejected. If it
- * has presented no certificate, its memory is charged to
+ * <p>A connection from another broker is exempt from the clients' memory limits, because replication must continue
+ * while clients are rejected. If that broker has presented no certificate, its memory is charged to
  * {@link io.lograft.broker.budget.UnverifiedBrokerMemoryLimiter}. Thread-safe.
  */
 public final class ConnectionPermit {
@@ -143,7 +144,7 @@ public final class ConnectionPermit {
         return isBroker;
     }
 
-    /** True for a broker that has shown its certificate. */
+    /** Returns true if the connection is from a broker that has shown its certificate. */
     boolean isExempt() {
         return isBroker && !isUnverified;
     }

@@ -2,7 +2,7 @@ package io.lograft.broker.transport;
 
 import io.grpc.ManagedChannel;
 
-/** Opens channels to other brokers: {@link GrpcTransport}, or the simulator's network. */
+/** Opens gRPC channels to other brokers. It is implemented by {@link GrpcTransport}, and by the simulator's network. */
 @FunctionalInterface
 public interface Dialer {
     ManagedChannel channel(String host, int port);

@@ -28,11 +28,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits what open gRPC calls hold for each tenant: pending requests, unread responses and metadata watches. A tenant
- * whose unread responses exceed its share gets no more records until it reads. If other responses take it far beyond
- * that, its new calls are rejected.
+ * Limits the memory that open gRPC calls hold for each tenant (a user, or an anonymous client's IP address): pending
+ * requests, unread responses and metadata subscriptions. A tenant whose unread responses exceed its share of memory
+ * gets no more records until it reads them. If responses without records take the tenant far beyond its share, its new
+ * calls are rejected.
  *
- * <p>Wraps the authentication interceptor, whose listener accepts events from any thread. Thread-safe.
+ * <p>This class wraps the authentication interceptor, whose call listener accepts events from any thread. Thread-safe.
  */
 public final class GrpcCallMemoryLimiter extends ServerTransportFilter implements ServerInterceptor {
     private static final Set<String> RECORD_READING_METHODS =

@@ -73,7 +73,7 @@ final class GrpcRequestReadProgress {
         return (largeBytes() > 0 ? 0 : heldBytes) + heldFrames * FRAME_COST_BYTES;
     }
 
-    /** True while the first request, or the rest of a later one, is still to come. */
+    /** Returns true while the call's first request, or the rest of a partly received later one, has yet to arrive. */
     boolean isIncomplete() {
         return !hasEnded && (!hasWholeRequest || prefixRead > 0);
     }

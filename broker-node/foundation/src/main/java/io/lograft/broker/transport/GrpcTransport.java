@@ -46,9 +46,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The network threads of one broker, and the settings that all its servers and channels share. One group of threads
- * serves everything but heartbeats and HTTP, and runs the partitions' loops too. Callbacks come on these threads
- * ({@code directExecutor}), so they decode and hand over, and never block.
+ * The network threads of one broker, and the settings that all its gRPC servers and channels share. One group of
+ * threads serves everything but heartbeats and HTTP, and runs the partitions' event loops too. gRPC callbacks run
+ * directly on these threads ({@code directExecutor}), so a callback only decodes its message and passes it on, and must
+ * never block.
  */
 public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Greatest size of one gRPC message from a client, in bytes. */

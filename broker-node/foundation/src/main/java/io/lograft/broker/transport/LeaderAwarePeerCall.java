@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * One gRPC call that carries several requests to a partition leader or coordinator. A request stops waiting as soon as
- * that broker loses the role, so a hung broker cannot delay it further. Requests without a response fail with
- * UNAVAILABLE. Timeouts use the loop's clock, which may be simulated. Thread-safe.
+ * that broker is no longer its leader or coordinator, so a hung broker cannot delay it further. Requests without a
+ * response fail with UNAVAILABLE. Timeouts use the event loop's clock, which may be simulated. Thread-safe.
  *
  * @param requests the requests, all initially routed to {@code broker}
  * @param refusal turns a failure into a result

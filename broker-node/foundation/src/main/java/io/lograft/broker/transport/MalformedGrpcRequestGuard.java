@@ -21,12 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Fails a gRPC call with INVALID_REQUEST if a request cannot be decoded. gRPC itself would report a server fault
- * (UNKNOWN), and decoder failures reach no interceptor. So the decoder passes on a failure marker instead of the
- * message. Valid messages are not copied.
+ * Fails a gRPC call with INVALID_REQUEST if a request cannot be decoded. By itself, gRPC would report a server fault
+ * (UNKNOWN), without showing the decoder's failure to any interceptor. So this guard makes the decoder return a failure
+ * marker in place of the message, and fails the call when it sees the marker. Valid messages are not copied.
  *
- * <p>It also drops client messages once the service has ended the call. A message still in flight would make the
- * service end it twice, which gRPC treats as a server bug. Thread-safe.
+ * <p>The guard also drops client messages once the service has ended the call. Such a late message would make the
+ * service end the call twice, which gRPC treats as a server bug. Thread-safe.
  */
 public final class MalformedGrpcRequestGuard {
     /** A request of this size cannot have too many fields. */

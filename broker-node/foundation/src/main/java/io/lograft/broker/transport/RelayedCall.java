@@ -52,8 +52,9 @@ final class RelayedCall {
         private boolean isWaiting;
 
         /**
-         * True where the next message may be asked for now. Readiness is looked up under the lock: were it looked up
-         * before, the call could become ready in between, and no further message would be requested.
+         * Records that a message was forwarded, and returns true if the next may be requested now. Readiness is checked
+         * under the lock. Otherwise the call could become ready just after the check, and no further message would be
+         * requested.
          */
         synchronized boolean passed(BooleanSupplier readiness) {
             boolean isReady = readiness.getAsBoolean();
@@ -61,7 +62,10 @@ final class RelayedCall {
             return isReady;
         }
 
-        /** True where a message was held back until now. */
+        /**
+         * Records that the receiving call is ready, and returns true if the request for the next message was waiting
+         * for that.
+         */
         synchronized boolean ready() {
             boolean was = isWaiting;
             isWaiting = false;

@@ -11,9 +11,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Charges the memory of one relayed gRPC stream whose client does not read. The target broker keeps sending until the
- * HTTP/2 window is full. gRPC does not report how much has arrived, so the whole initial window is charged.
- * {@link Http2WindowMemoryBudget} covers its growth. Thread-safe.
+ * Reserves memory for one gRPC stream that this broker relays between a client and another broker, while the client
+ * does not read. The other broker keeps sending until the HTTP/2 window is full. gRPC does not report how much has
+ * arrived, so the whole initial window is reserved. {@link Http2WindowMemoryBudget} covers any growth of the window.
+ * Thread-safe.
  */
 final class RelayedStreamMemory {
     /** Every large message makes its stream wait for a moment, also if the client reads at once. */
@@ -47,7 +48,10 @@ final class RelayedStreamMemory {
         }
     }
 
-    /** True if this wait is over, or has room now. */
+    /**
+     * Tries to reserve memory for the stream while it waits for its client. Returns true if the memory is reserved, or
+     * if the wait with this number has already ended.
+     */
     private synchronized boolean isCovered(long wait) {
         if (wait != waitsEnded) {
             return true;

@@ -37,7 +37,9 @@ public record TlsVersionsAndCiphers(List<String> versions, List<String> suites) 
         return chosen;
     }
 
-    /** False if no handshake could succeed with a key of this algorithm. */
+    /**
+     * Returns false if the configured TLS versions and cipher suites allow no handshake with a key of this algorithm.
+     */
     public boolean fits(String keyAlgorithm) {
         String signature = keyAlgorithm.startsWith("RSA") ? "_RSA_" : "_ECDSA_";
         return suites.isEmpty()

@@ -60,7 +60,10 @@ public final class ClientMeter {
         return isClosed;
     }
 
-    /** False for a call that a broker makes for the client, whose connection is at that broker. */
+    /**
+     * Returns whether this meter counts a direct client connection, rather than calls that another broker makes on the
+     * client's behalf.
+     */
     boolean isConnection() {
         return port != 0;
     }

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
  * Tracks the request and byte rates of one broker's clients. A client's rates outlive its connections, so one that
  * reconnects for each request is seen too.
  *
- * <p>Beyond {@link #CLIENTS_MAX}, the least active clients are merged: first those of one user and host, then all. So a
- * busy client keeps its name among any number of others, and a client that keeps changing its id is named by user and
- * host.
+ * <p>Beyond {@link #CLIENTS_MAX}, the least active clients are merged: first into one entry for each user and host,
+ * then into a single entry. So a busy client keeps its own entry however many others there are, and a client that keeps
+ * changing its id still shows under its user and host.
  *
  * <p>Thread-safe. Requests and new connections never wait for this object's lock.
  */

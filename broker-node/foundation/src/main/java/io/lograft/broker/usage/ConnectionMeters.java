@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Holds the {@link ClientMeter} of each user and client id on one connection. Nearly every connection has just one,
- * which is found with two comparisons. The number is limited, because both protocols allow another id in each request.
- * Thread-safe.
+ * Holds the usage counters ({@link ClientMeter}) for each pair of user and client id on one connection. Nearly every
+ * connection has just one pair, which is found with two comparisons. The number of pairs is limited, because both
+ * Kafka's protocol and gRPC allow a different client id in each request. Thread-safe.
  */
 public final class ConnectionMeters {
     static final int IDS_MAX = 8;

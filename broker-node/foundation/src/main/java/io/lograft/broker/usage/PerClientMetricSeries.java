@@ -10,10 +10,11 @@ import java.util.Map;
 
 /**
  * The Prometheus metrics by user and client id, with a limit on the number of series. A client without its own series
- * is counted under its user's other ids, or else under all other users. So nothing is lost, and no counter decreases.
+ * is counted in a catch-all series for its user, or else in a catch-all series for all remaining users. So nothing is
+ * lost, and no counter decreases.
  *
  * <p>Each new series costs Prometheus memory for hours. So a series is dropped only if it has long been idle or,
- * rarely, for a much busier client. Guarded by the {@link ClientUsageTracker}.
+ * rarely, to make room for a much busier client. Guarded by the {@link ClientUsageTracker}.
  */
 final class PerClientMetricSeries {
     static final int NAMED_MAX = 100;

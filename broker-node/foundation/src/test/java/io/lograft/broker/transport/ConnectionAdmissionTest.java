@@ -331,7 +331,7 @@ final class ConnectionAdmissionTest {
         public void onCompleted() {}
     }
 
-    /** The same of a service. */
+    /** A service that reads requests only when the test tells it to. */
     private final class Unhurried extends LogServiceGrpc.LogServiceImplBase {
         @Override
         public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> responses) {

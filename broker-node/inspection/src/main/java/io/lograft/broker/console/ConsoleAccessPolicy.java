@@ -32,7 +32,10 @@ public record ConsoleAccessPolicy(
     private static final Pattern PRIVATE_NAME =
             Pattern.compile("[^.]+|.+\\.(localhost|internal|svc|cluster\\.local|home\\.arpa)");
 
-    /** False if a web page may have pointed its own DNS name at this broker. */
+    /**
+     * Returns whether the request may read from the console. It may not if a web page could have pointed its own DNS
+     * name at this broker (DNS rebinding).
+     */
     public boolean mayRead(WebRequest request) {
         // The browser has checked the name against the broker's certificate.
         if (request.link().isEncrypted() || isLocalName(request) || isListed(request) || allowedHosts.contains("*")) {

@@ -27,7 +27,9 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Serves the console's files and its JSON below {@code /api/}. Blocks; safe for use by several threads. */
+/**
+ * Serves the web console over HTTP: its static files, and its JSON API below {@code /api/}. Thread-safe; calls block.
+ */
 public final class ConsoleHandler implements AutoCloseable {
     private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(10);
 

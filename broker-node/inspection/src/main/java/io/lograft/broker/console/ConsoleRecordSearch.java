@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 
 /**
  * Runs one step of the web console's search through a topic, towards older or newer records, limited by hits, bytes and
- * time. The response has a cursor for the next step, so the broker keeps no state. The live tail repeats the same
- * request. Used once, by one thread.
+ * time. The response has a cursor for the next step, so the broker keeps no state. The console follows new records by
+ * repeating the same request. Each instance runs one step, on one thread.
  */
 final class ConsoleRecordSearch {
     private static final int HITS_MAX = 100;

@@ -31,7 +31,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Builds the JSON for the web console's topic and reassignment pages. Lists come from the local metadata image, because
- * they may be long.
+ * the lists may be long.
  */
 final class ConsoleTopicPages {
     /** Limits the partitions that are diagnosed. Each costs requests to its leader, and they mostly share one cause. */

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The failure reason and origin of a dead letter, as the web console shows them. They come from the headers that a
- * queue, Kafka Connect or Spring writes. Pure.
+ * Describes a record of a dead-letter topic for the web console: why its processing failed, and where the original
+ * record is. The details come from the headers that a queue, Kafka Connect or Spring writes. Pure.
  */
 record DeadLetterDetails(
         String reason,

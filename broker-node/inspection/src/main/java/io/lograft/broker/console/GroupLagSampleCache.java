@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * Caches earlier lag samples of the consumer groups shown in the web console, to detect stuck ones. {@code group
- * explain} waits between two samples, but a page cannot. Thread-safe.
+ * Caches earlier lag samples of the consumer groups shown in the web console. Detecting a stuck group takes two
+ * samples. The CLI's {@code group explain} waits for the second, but a web page cannot wait, so it compares with a
+ * cached one. Thread-safe.
  */
 final class GroupLagSampleCache {
     /** Twice the usual interval of commits, so that a healthy consumer has committed in between. */

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  * A filter expression of the web console's record search, such as {@code customer.city = "Bern" and total > 100}. It
  * applies to records that are JSON, or that a schema decodes to JSON. Pure.
  *
- * @param alternatives all conditions of one alternative must hold; empty to match every record
+ * @param alternatives the parts joined by "or"; a record matches if it meets all conditions of one part; empty to match
+ *     every record
  */
 record JsonFieldFilter(List<List<JsonFieldCondition>> alternatives) {
     /** A larger key or value is not searched, as its text takes several times its size in memory. */

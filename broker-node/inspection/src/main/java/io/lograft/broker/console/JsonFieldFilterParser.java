@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the text of a {@link JsonFieldFilter}. For one thread, once.
+ * Parses a filter expression of the web console's record search, such as {@code total > 100}, into a
+ * {@link JsonFieldFilter}. Each instance parses one expression, on one thread.
  *
  * <pre>
  * filter    = condition { ("and" | "or") condition }

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 
 /**
  * Decides which offsets one step of the web console's record search reads, which hits it keeps, and where the next step
- * continues. A cursor lies just before an offset, so steps in one direction neither skip nor repeat a record. The
- * partitions share the wanted hits equally. Pure; not thread-safe.
+ * continues. The search position lies just before an offset, so steps in one direction neither skip nor repeat a
+ * record. Each partition gets an equal share of the requested number of hits. Pure; not thread-safe.
  *
- * <p>A log can only be read forwards. So a step towards older records reads a window that ends at the cursor, and keeps
- * its last hits. Such a window is discarded unless it is read to its end.
+ * <p>A log can only be read forwards. So a step towards older records reads an offset range (a window) that ends at the
+ * search position, and keeps the last hits in it. Such a window is discarded unless it is read to its end.
  */
 final class RecordSearchWindows<T> {
     private static final int GROWTH_MAX = 16;

@@ -4,7 +4,7 @@ import io.lograft.broker.dump.format.LogDumpEntry;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Shows the entries of an index file. Stateless. */
+/** Prints the entries of a segment's index file, for {@code log dump}. Stateless. */
 final class IndexDump {
     private record OffsetEntry(long entry, long offset, long position) {}
 

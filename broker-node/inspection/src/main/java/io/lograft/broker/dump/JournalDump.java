@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Dumps or verifies the write-ahead journals of log directories, and the mark files that tie partitions to them. Used
- * for one dump.
+ * Prints or verifies the write-ahead journals of log directories for {@code log dump}. It also handles the mark files,
+ * which record that a partition relies on a journal. An instance serves one run of the command.
  */
 final class JournalDump {
     private static final int ATTEMPTS = 10;
@@ -34,9 +34,9 @@ final class JournalDump {
             int sizeBytes) {}
 
     /**
-     * What a journal means for the partitions that rely on it.
+     * The offset ranges that a write-ahead journal holds for its partitions, and the journal's damage, if any.
      *
-     * @param ranges the offsets of each mark's entries
+     * @param ranges the offsets of the journal's entries, by the mark (a number) that ties them to a partition's log
      */
     private record Summary(Map<Long, Range> ranges, Optional<String> damage) {}
 

@@ -52,7 +52,10 @@ public record LogDumpOptions(
         return new LogDumpOptions(path, isVerifying, fromOffset, toOffset, showsRecords, isJson, true);
     }
 
-    /** True where entries and batches are printed; a check prints them only where records are asked for. */
+    /**
+     * Returns true if entries and batches are printed. When verifying, they are printed only if the user requested
+     * records.
+     */
     boolean showsContent() {
         return !isVerifying || showsRecords;
     }

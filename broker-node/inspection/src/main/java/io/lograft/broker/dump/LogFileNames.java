@@ -84,7 +84,7 @@ final class LogFileNames {
         return offsets;
     }
 
-    /** True for {@code <topic>-<partition>}. */
+    /** Returns true if the name has the form {@code <topic>-<partition>}. */
     static boolean isPartition(String name) {
         return name.matches(".+-[0-9]{1,9}");
     }

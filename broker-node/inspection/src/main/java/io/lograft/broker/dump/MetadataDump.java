@@ -26,7 +26,7 @@ final class MetadataDump {
         this.options = out.options();
     }
 
-    /** True for a metadata directory, and for each of the directories in it that can be shown alone. */
+    /** Returns whether the path is a metadata directory, or one of its subdirectories that can be dumped alone. */
     static boolean isMetadata(String path) throws IOException {
         return MetadataFileReader.isStore(path) || !groups(path).isEmpty() || isGroup(path);
     }

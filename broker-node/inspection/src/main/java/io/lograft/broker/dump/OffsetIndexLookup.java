@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Looks up in a segment's offset index the position from which {@code log dump} scans for an offset. Without an index,
- * that is the start of the file.
+ * Uses a segment's offset index to find the file position at which {@code log dump} starts scanning for an offset.
+ * Without an index, the scan starts at the beginning of the segment.
  */
 final class OffsetIndexLookup implements Closeable {
     private final Optional<IndexEntryCursor> index;

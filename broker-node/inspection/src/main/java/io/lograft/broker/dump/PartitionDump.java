@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Shows or checks the directory of one partition: its segments in order, each against its indexes, and the side files.
+ * Prints or verifies one partition's directory for {@code log dump}. It covers the segments in order, checking each
+ * against its indexes, and the auxiliary files such as checkpoints.
  */
 final class PartitionDump {
     private static final int ATTEMPTS = 10;
@@ -116,7 +117,10 @@ final class PartitionDump {
         }
     }
 
-    /** True for a file left by an interrupted replacement or a running deletion; the broker cleans those up. */
+    /**
+     * Returns true, and prints a notice, if the file was left by a running or interrupted deletion, replacement or
+     * compaction. The broker cleans such files up.
+     */
     private boolean isLeftover(String name) {
         boolean isLeftover = name.matches(".*\\.(tmp|deleted|cleaned|replaced|swap)");
         if (isLeftover) {

@@ -82,7 +82,7 @@ record PartitionDumpContext(
         return isPartition ? CheckpointTextReader.checkpointed(parent + "/" + LogFileNames.CLEANER_OFFSETS, name) : 0;
     }
 
-    /** True for a partition of the group log. */
+    /** Returns true if the partition belongs to {@code __consumer_offsets}. */
     boolean isGroupLog() {
         return isOfTopic(LogFileNames.GROUP_LOG);
     }
@@ -100,7 +100,7 @@ record PartitionDumpContext(
         return bases.isEmpty() || base >= bases.getLast();
     }
 
-    /** True where bad bytes at this offset may be the end of a write that was never finished. */
+    /** Returns true if invalid bytes at this offset may come from a write that a crash interrupted. */
     boolean mayBeTorn(long base, long offset) {
         return isActive(base) && !isClean && offset >= durableOffset;
     }

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Shows or checks one segment file. Bad bytes at the end of the active segment are read again before they are reported,
- * since a broker may be writing them. They count as a torn tail and not as damage, unless they had been flushed or
- * sound batches follow. For one log.
+ * Prints or verifies segment files for {@code log dump}. Bad bytes at the end of the active segment are read again
+ * before they are reported, since a broker may be writing them. Such bytes count as an incomplete last write and not as
+ * damage, unless they had been flushed or valid batches follow. An instance serves one partition's log.
  */
 final class SegmentDump {
     private static final int ATTEMPTS = 3;

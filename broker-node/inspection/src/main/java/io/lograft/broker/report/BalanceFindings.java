@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Explains to operators which replicas the controller is moving to heal or balance the cluster, and which moves are
- * blocked.
+ * Explains to operators which replicas the controller is moving to replace lost replicas, relieve full disks or balance
+ * the cluster, and which moves are blocked.
  */
 public final class BalanceFindings {
     private BalanceFindings() {}

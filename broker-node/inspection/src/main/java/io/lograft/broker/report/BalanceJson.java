@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON form of the controller's healing and balancing status. */
+/** The JSON form of the status of the controller's automatic replica moves, which repair and balance the cluster. */
 public record BalanceJson(
         String mode,
         long copyBytesPerSecond,
@@ -17,7 +17,7 @@ public record BalanceJson(
         List<ExplainedMove> moves,
         List<BlockedPartitions> holdups) {
 
-    /** What the controller plans for a broker, such as one that is down, in maintenance or leaving. */
+    /** The controller's plan for a broker, such as one that is down, in maintenance or retiring. */
     public record BrokerFate(
             int brokerId,
             String outlook,

@@ -6,7 +6,10 @@ import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists the steps that an operator can take for a broker that is down or drained. Pure. */
+/**
+ * Lists the steps that an operator can take for a broker that is down, or drained (running, but taken out of all
+ * leaderships and ISRs). Pure.
+ */
 public final class BrokerFindings {
     private BrokerFindings() {}
 

@@ -22,9 +22,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Writes the documents of the command line, the console and {@code log dump} as JSON on one line.
+ * Writes the structured output (documents) of the CLI, the web console and {@code log dump} as JSON on one line.
  *
- * <p>A document is a record. Its components are the fields, with their names and in their order, so renaming a
+ * <p>A document is a Java record. Its components are the fields, with their names and in their order, so renaming a
  * component breaks the scripts that read it. A value that may be null is an {@code Optional}. An {@code Instant} and a
  * {@code Duration} are written as milliseconds, and a {@link TopicId} and an enum as text. A map is for names that are
  * data, such as settings.

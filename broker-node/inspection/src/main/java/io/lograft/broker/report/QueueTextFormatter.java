@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Formats a queue's settings, record keys and redrive results as text, for the CLI and the web console. Pure. */
+/**
+ * Formats a queue's settings, its record keys, and the results of redelivering its dead letters as text, for the CLI
+ * and the web console. Pure.
+ */
 public final class QueueTextFormatter {
     private static final Pattern DEAD_LETTER_ID = Pattern.compile("([0-9]{1,9})@([0-9]{1,18})");
     private static final int KEY_CHARS_MAX = 100;

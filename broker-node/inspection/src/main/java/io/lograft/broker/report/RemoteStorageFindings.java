@@ -47,7 +47,7 @@ public final class RemoteStorageFindings {
         return findings;
     }
 
-    /** True if the topic uploads records, or has uploaded some. */
+    /** Returns whether the topic has remote storage enabled, or has already uploaded records. */
     public static boolean usesStore(TopicDescription topic) {
         return RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
                 || topic.partitions().stream()

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The checks for queues (share groups) that the group and topic commands need. It filters queues out of group lists,
- * rejects them in consumer group commands, and warns if new partitions would break their key order.
+ * Keeps the consumer group and topic commands from mishandling queues (share groups). It filters queues out of group
+ * lists, rejects a queue's name in consumer group commands, and warns if adding partitions would break a queue's
+ * per-key order.
  */
 public final class ShareGroupChecks {
     private static final String KIND = "share";

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns the controller's health verdicts on a broker, such as a hung disk, into labels and advice for operators. Pure.
+ * Turns the health problems that the controller has diagnosed in a broker, such as a hung disk, into labels and advice
+ * for operators. Pure.
  */
 public final class SickBrokerFindings {
     private SickBrokerFindings() {}

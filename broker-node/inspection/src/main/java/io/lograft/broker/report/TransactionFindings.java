@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds findings about open transactions that block read_committed consumers, with advice. Each {@code known}
- * parameter is the coordinator's view of the transaction. It is empty if the coordinator has none, does not respond, or
- * hides it from the user. Pure.
+ * Builds diagnoses for operators about open transactions that block read_committed consumers, with advice. Each
+ * {@code known} parameter is the coordinator's view of the transaction. That parameter is empty if the coordinator does
+ * not know the transaction, does not respond, or hides the transaction from the user. Pure.
  */
 record TransactionFindings(Instant now) {
     /** Busy partitions always have an open transaction. One that is younger than this is no problem. */

@@ -39,7 +39,10 @@ public final class TransactionJson {
                 .toList();
     }
 
-    /** Empty if nothing is open. Never negative, although {@code now} is from another clock than the start. */
+    /**
+     * Returns how long the transaction has been open, or empty if it is not open. The age is never negative, although
+     * {@code now} and the start time come from different clocks.
+     */
     public static Optional<Duration> age(TransactionDescription transaction, Instant now) {
         return transaction
                 .started()

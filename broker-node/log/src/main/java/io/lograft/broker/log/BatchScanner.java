@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Iterates over the batches of a log segment, reading only their headers or also verifying their checksums. Anything
- * other than a batch that continues the log counts as damage. Used by one thread, for one scan.
+ * other than a batch that continues the log counts as damage. Each instance does one scan, on one thread.
  */
 final class BatchScanner {
     private static final int WINDOW_BYTES = 64 << 10;
@@ -115,7 +115,10 @@ final class BatchScanner {
         }
     }
 
-    /** As {@link #requireChecksum}, but piece by piece, so that a damaged length costs no memory. */
+    /**
+     * Verifies the current batch's checksum. Unlike {@link #requireChecksum}, it reads the batch in pieces, so that a
+     * damaged length field cannot cause a large allocation.
+     */
     void requireChecksumInPieces() throws IOException {
         if (!walker.hasValidChecksum(header)) {
             throw new CorruptLogException(file.path(), position, header.baseOffset(), "the checksum does not match");

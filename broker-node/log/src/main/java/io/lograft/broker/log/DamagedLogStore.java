@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 
 /**
  * Stores the damaged logs that one log directory has set aside, as {@code orders-3.TOPICID-damaged}. No replica runs on
- * them. They are kept for an operator, in case the replicas that should refill them never return.
+ * them. They are kept for an operator, in case the other replicas, from which the partition should be copied again,
+ * never return.
  */
 public final class DamagedLogStore {
     public static final String SUFFIX = "-damaged";

@@ -13,7 +13,8 @@ import java.util.Optional;
  * flush thread runs it. It is then passed to {@link PartitionLog#completeFlush} on the loop, whether it failed or not.
  * Each partition has at most one round in flight, independent of other partitions.
  *
- * <p>A round that has a {@link #journalWrite} need not be run if the journal has made that durable.
+ * <p>A round that has a {@link #journalWrite} need not be run once that write is durable in the log directory's
+ * journal, the file through which its partitions share one fsync.
  */
 public final class FlushRound {
 
@@ -66,7 +67,10 @@ public final class FlushRound {
         return work.endOffset();
     }
 
-    /** Empty unless the journal can make this round's batches durable. */
+    /**
+     * Returns the write by which the write-ahead journal can make this round's batches durable, or empty if the journal
+     * cannot be used.
+     */
     public Optional<JournalWrite> journalWrite() {
         return journalWrite;
     }
@@ -101,7 +105,7 @@ public final class FlushRound {
         }
     }
 
-    /** True once the round has been run to its end, or the journal has done its work. */
+    /** Returns true if this round has run to its end, or the write-ahead journal has made its batches durable. */
     public boolean isDone() {
         return hasRun || journalWrite.filter(JournalWrite::isDurable).isPresent();
     }

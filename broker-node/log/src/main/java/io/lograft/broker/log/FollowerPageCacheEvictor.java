@@ -3,8 +3,9 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.io.LogFile;
 
 /**
- * Decides which flushed bytes a follower without consumers evicts from the page cache. Otherwise its copy would use as
- * much memory as the leader's. Recently freed pages are also cheaper to write to. Owned by the partition loop.
+ * Decides which flushed log bytes a follower evicts from the page cache when no consumer reads from it. Without
+ * eviction, the follower's log would use as much memory as the leader's. Eviction also makes writes cheaper, since they
+ * can reuse recently freed pages. Owned by the partition loop.
  */
 final class FollowerPageCacheEvictor {
     /**

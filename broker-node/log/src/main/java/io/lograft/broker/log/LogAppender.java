@@ -122,7 +122,10 @@ final class LogAppender {
         ledger.grows(contents.active(), contents.budgeted(), contents.epochs().lastEpoch());
     }
 
-    /** True where the log is empty and starts within the first batch: some of its records were deleted. */
+    /**
+     * Returns whether the log is empty and its start offset lies inside the first of these batches, because some of
+     * that batch's records were deleted.
+     */
     boolean startsWithinFirst(ByteBuffer batches) {
         LogView log = contents.view();
         return log.sizeBytes() == 0

@@ -29,16 +29,17 @@ import java.util.stream.Collectors;
 
 /**
  * The files of one log directory: creates, opens and deletes its partition logs, and stores their checkpoints. This
- * process holds its lock. It is used by one thread at a time, but several may call {@link #openPartition} for different
- * partitions before the first {@link #checkpoint}. The logs belong to their loops.
+ * process holds the directory's lock. An instance is used by one thread at a time, but several may call
+ * {@link #openPartition} for different partitions before the first {@link #checkpoint}. Each open log is owned by its
+ * partition's event loop.
  *
  * <p>At startup, call {@link #open}, check {@link #identity} and {@link #lastStop}, and call {@link #beginWriting}.
- * Then call {@link #openPartition} for each of {@link #partitions}, and {@link #lossesReported} once the cluster no
- * longer relies on lost records. For a clean shutdown, close each log cleanly, then call {@link #checkpoint} and
- * {@link #closeCleanly}.
+ * Then call {@link #openPartition} for each of {@link #partitions}, and call {@link #lossesReported} once the cluster
+ * no longer relies on records that a crash may have lost here. For a clean shutdown, close each log cleanly, then call
+ * {@link #checkpoint} and {@link #closeCleanly}.
  *
- * <p>A process may crash before it reports the directory's losses. So the evidence is kept until
- * {@link #lossesReported}: the old boot id after a machine crash, and the absence of the clean-shutdown marker.
+ * <p>A process may crash again before it reports such a loss. So the evidence is kept until {@link #lossesReported}:
+ * the old boot id after a machine crash, and the absence of the clean-shutdown marker.
  */
 public final class LogDirectory implements AutoCloseable {
 
@@ -141,7 +142,7 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** True while a process has the directory open. */
+    /** Returns true while a process holds the log directory's lock. */
     public static boolean isInUse(FileStore store) throws IOException {
         Optional<Closeable> lock = store.lock(LOCK);
         if (lock.isPresent()) {
@@ -235,7 +236,7 @@ public final class LogDirectory implements AutoCloseable {
         return new PartitionFiles(store, name.toString()).readMetadata().map(PartitionFiles.Metadata::topicId);
     }
 
-    /** True if there are directories of partitions, whatever is in them. */
+    /** Returns true if this log directory contains a partition directory, whatever its contents. */
     public boolean hasPartitions() throws IOException {
         return !names().isEmpty();
     }
@@ -320,7 +321,10 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** True if the log was repaired, and the cluster had not learnt of that when the directory was opened. */
+    /**
+     * Returns true if the partition's log was repaired, and the cluster had not learned of the repair when this
+     * directory was opened.
+     */
     public boolean wasRepaired(TopicPartition name) {
         return repaired.contains(name);
     }
@@ -368,7 +372,7 @@ public final class LogDirectory implements AutoCloseable {
         journals.deleteFormer(partitionDirectories());
     }
 
-    /** True if the directory had a journal when it was opened. */
+    /** Returns true if this directory already contained a write-ahead journal when it was opened. */
     public boolean hasFormerJournals() {
         return journals.hasFormer();
     }
@@ -382,7 +386,10 @@ public final class LogDirectory implements AutoCloseable {
         return all;
     }
 
-    /** True for a file of a partition that its next opening deletes, and another thread may be deleting now. */
+    /**
+     * Returns true for a leftover file, which is deleted when its partition is next opened. Another thread may be
+     * deleting it already.
+     */
     public static boolean isLeftover(String file) {
         return PartitionFiles.isLeftover(file);
     }
@@ -466,7 +473,10 @@ public final class LogDirectory implements AutoCloseable {
         return new TopicPartition(id.topic() + "~future", id.partition());
     }
 
-    /** As {@link #deletePartition}, but the files are left to {@link DamagedLogStore}. */
+    /**
+     * Removes a closed or abandoned log like {@link #deletePartition}, but hands its files to the
+     * {@link DamagedLogStore} instead of deleting them.
+     */
     public void setAside(TopicPartition name, TopicId topicId) throws IOException {
         journals.keepFor(name.toString());
         new DamagedLogStore(store).add(name, topicId);

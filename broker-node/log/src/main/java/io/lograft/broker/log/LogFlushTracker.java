@@ -21,16 +21,17 @@ import java.util.TreeSet;
 /**
  * Tracks which files of a partition still need an fsync. Owned by the partition loop.
  *
- * <p>A producer snapshot is written only once all below its offset is durable. So a valid snapshot at the offset where
- * a segment begins proves, after a power cut, that the segment before it had been flushed: bad bytes there are damage
- * and not a torn tail.
+ * <p>A producer snapshot is written only once all records below its offset are durable. So a valid snapshot at the
+ * offset where a segment begins proves, after a power cut, that the segment before it had been flushed: bad bytes there
+ * are damage and not an interrupted write.
  *
- * <p>Snapshots within a segment, every few megabytes, prove nothing and are not forced: they bound how much has to be
- * read after the process was killed. The newest one at or below the recorded recovery point is kept, and those after
- * it.
+ * <p>Snapshots within a segment, every few megabytes, prove nothing and are not fsynced. They only limit how much has
+ * to be read after the process was killed. The newest such snapshot at or below the recorded recovery point is kept, as
+ * are all later ones.
  *
- * <p>A new leader epoch need not be in its file for the journal to take its batches. The recovery point stays below it
- * until then, and above that a recovery takes the epochs from the batches.
+ * <p>The log directory's write-ahead journal may accept batches of a new leader epoch before the epoch is in the leader
+ * epoch checkpoint file. This is safe because the recovery point does not advance into the epoch until the file is
+ * written, and recovery rebuilds the epochs above that point from the batches.
  */
 final class LogFlushTracker {
 
@@ -84,7 +85,10 @@ final class LogFlushTracker {
         return flushedOffset;
     }
 
-    /** True if the segments below this base offset are durable by themselves, so that they may leave the log. */
+    /**
+     * Returns true if the segments below this base offset are durable without the write-ahead journal, so that they may
+     * be removed from the log.
+     */
     boolean isDurableBelow(long baseOffset) {
         return flushedOffset >= baseOffset && !link.hasMarkBelow(baseOffset);
     }
@@ -167,7 +171,7 @@ final class LogFlushTracker {
         return active.sizeBytes() - (active == flushedSegment ? flushedBytes : 0);
     }
 
-    /** True while a closed segment waits for its fsync. */
+    /** Returns true if a closed segment is waiting for its fsync. */
     boolean hasSealed() {
         return !sealed.isEmpty();
     }

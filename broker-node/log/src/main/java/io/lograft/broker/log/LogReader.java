@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads batches from one view of a log: from its tail, from the {@link ReadCache}, or else from the file. What comes
- * from the file is verified: a damaged batch must not go to followers, which would refuse it for ever, nor to consumers.
- * Stateless.
+ * Reads batches from an immutable snapshot of a partition's log: from the in-memory cache of its newest batches, from
+ * the {@link ReadCache}, or else from the segment file. Batches from the file are verified, because a damaged batch
+ * must reach neither consumers nor followers, which would reject it forever. Stateless.
  */
 final class LogReader {
     private static final int READ_ATTEMPTS = 5;
@@ -74,7 +74,7 @@ final class LogReader {
         return Optional.ofNullable(readTail(view.tail(), offset, maxBytes, view.logEndOffset()));
     }
 
-    /** Null if the offset is not in memory. */
+    /** Reads batches from the cached tail of the log, or returns null if the offset is not cached. */
     private static LogReadResult.Batches readTail(LogTailCache.View tail, long offset, int maxBytes, long end) {
         int index = tail.find(offset);
         LogTailCache.Entry entry = index < 0 ? null : tail.at(index);
@@ -116,7 +116,10 @@ final class LogReader {
         return collector.batches();
     }
 
-    /** Empty if the batch at the offset is too large, or reaches beyond the end. */
+    /**
+     * Loads batches from the segment that holds the offset. Returns empty if the first batch is too large, or reaches
+     * beyond {@code end}.
+     */
     private static Optional<CachedBatchRange> load(
             LogView view, FileVersion origin, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {

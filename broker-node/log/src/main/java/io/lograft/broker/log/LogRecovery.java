@@ -20,13 +20,14 @@ import java.util.Set;
 
 /**
  * Opens a partition's files, and rebuilds whatever does not match its {@code .log} files. Fully flushed segments are
- * not read; their state comes from the summary in the snapshot at their end. After an unclean shutdown, it verifies all
- * batches from the last snapshot below the recovery point, truncates a torn tail, and fsyncs the rest. Runs once per
- * log, on any thread.
+ * not read; their state comes from the snapshot file written at their end offset. After an unclean shutdown, recovery
+ * verifies all batches from the last snapshot below the recovery point, truncates a torn tail (an incomplete last
+ * write), and fsyncs the rest. Runs once per log, on any thread.
  *
- * <p>A torn tail cannot begin below the recovery point, the known high watermark or the journal's end. Nor can it be in
- * a closed segment that was flushed, which a producer snapshot at the next segment's start proves (see
- * {@link LogFlushTracker}). Damage there means that the replica is lost.
+ * <p>A torn tail cannot begin below the recovery point, the known high watermark or the end of what the write-ahead
+ * journal holds. Nor can it be in a closed segment that was flushed, which a producer snapshot at the next segment's
+ * start proves (see {@link LogFlushTracker}). Damage in any of these places makes the replica count as lost, so it must
+ * be copied again from the leader.
  */
 final class LogRecovery {
 

@@ -12,10 +12,10 @@ import java.util.List;
  */
 public final class LogRepair {
     /**
-     * What a repair has done.
+     * The result of repairing a corrupt log.
      *
-     * @param damage why the log was refused
-     * @param keptIn empty if nothing had to be cut off
+     * @param damage why the log could not be opened
+     * @param keptIn where the truncated segments were saved; empty if nothing had to be truncated
      */
     public record Repaired(String damage, long logEndOffset, List<String> keptIn) {}
 

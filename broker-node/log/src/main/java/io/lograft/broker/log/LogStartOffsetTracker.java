@@ -9,8 +9,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Tracks a log's start offset, and how much of it is durable. After a truncation, the log directory's checkpoints are
- * valid only up to the truncation point, until they are rewritten. Owned by the partition loop.
+ * Tracks a log's start offset, and the start offset that is already recorded on disk. After a truncation, the log
+ * directory's checkpoint files are out of date. Until they are rewritten, their offsets for this log count only up to
+ * the truncation offset. Owned by the partition loop.
  */
 final class LogStartOffsetTracker {
     private final PartitionFiles files;

@@ -10,8 +10,9 @@ import java.util.Arrays;
  * by size, by age, and by a budget that all logs share. Owned by the partition loop; other threads search a
  * {@link View}.
  *
- * <p>Each array slot is written once, before a view that covers it is published. A dropped slot is set to null. Readers
- * of older views may or may not see that, and read the file if they do.
+ * <p>The batches are held in an array. Each slot is written once, before a view that covers it is published. An evicted
+ * batch's slot is set to null. Readers of older views see either the batch or null, and read the file in the latter
+ * case.
  */
 final class LogTailCache {
 

@@ -80,7 +80,10 @@ final class LogTruncation {
         isUnfinished = false;
     }
 
-    /** True after a failure halfway: memory and files disagree, and only a recovery may change the files. */
+    /**
+     * Returns true if a truncation failed halfway. The in-memory state and the files then disagree, and only log
+     * recovery may change the files.
+     */
     boolean isUnfinished() {
         return isUnfinished;
     }

@@ -83,7 +83,7 @@ final class OffsetCheckpointFile {
         return offsets.containsKey(name);
     }
 
-    /** True if the table or its file has something under this name, or may have. */
+    /** Returns true if the partition has an entry in memory, or may still have one in the checkpoint file. */
     boolean mayHave(TopicPartition name) {
         return offsets.containsKey(name) || removed.contains(name);
     }

@@ -27,8 +27,8 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * Names the files in one partition's directory, reads and writes its small side files, and finishes interrupted
- * renames. Stateless.
+ * Names the files in one partition's directory, reads and writes its small auxiliary files (such as
+ * {@code partition.metadata} and the leader epoch checkpoint), and finishes interrupted renames. Stateless.
  */
 record PartitionFiles(FileStore store, String directory) {
     static final String LOG_SUFFIX = ".log";

@@ -10,13 +10,13 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Connects one partition's log to the write-ahead journal of its log directory. Only the active segment may have a
- * {@link JournaledSegmentMark}, and only appends to it are journaled. Any other change to a segment happens after its
- * mark is deleted:
+ * Connects one partition's log to the write-ahead journal of its log directory. Only appends to the active segment are
+ * journaled. Their journal entries are valid while the segment has a marker file ({@link JournaledSegmentMark}), which
+ * only the active segment may get. The marker file is deleted before any other change to the segment:
  *
  * <ul>
- *   <li>A truncation, a start-over and a clean close call {@link #detach} first.
- *   <li>Retention and compaction wait for the flush round that fsyncs the closed segment and deletes its mark.
+ *   <li>Truncating the log, restarting it empty and closing it cleanly call {@link #detach} first.
+ *   <li>Retention and compaction wait for the flush that fsyncs the closed segment and deletes its marker file.
  * </ul>
  *
  * <p>Owned by: partition loop.
@@ -29,11 +29,11 @@ final class PartitionJournalLink {
     static final int ROUND_BYTES_MAX = 12 << 10;
 
     /**
-     * What a round does to the marks once it has forced the segments.
+     * The journal marker files that a flush deletes and creates once it has fsynced the segments.
      *
-     * @param ending null if no mark is deleted
-     * @param beginning null if none is made
-     * @param journal null if none is made
+     * @param ending the mark to delete, or null
+     * @param beginning the mark to create, or null
+     * @param journal the journal of the new mark; null if no mark is created
      */
     record Change(JournaledSegmentMark ending, JournaledSegmentMark beginning, WriteAheadJournal journal) {
         static final Change NONE = new Change(null, null, null);

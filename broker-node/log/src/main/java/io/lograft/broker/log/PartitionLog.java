@@ -114,7 +114,10 @@ public final class PartitionLog {
         return appender.appendAsFollower(batches, nowMs);
     }
 
-    /** True if the log is empty and starts within the first of these batches. Appending them then takes a few fsyncs. */
+    /**
+     * Returns true if the log is empty and its start offset lies within the first of these batches. Appending the
+     * batches then takes a few fsyncs.
+     */
     public boolean startsWithinFirst(ByteBuffer batches) {
         return appender.startsWithinFirst(batches);
     }
@@ -399,17 +402,17 @@ public final class PartitionLog {
         return contents.config().producerBudget().refusal(tenant.get(), clientId, stateRetention, nowMs);
     }
 
-    /** True if {@link #tick} may wait for the disk now. */
+    /** Returns true if calling {@link #tick} now may block on disk I/O. */
     public boolean blocksToTick(long nowMs) {
         return !truncation.isUnfinished() && upkeep.blocksToTick(nowMs);
     }
 
-    /** True if {@link #advanceLogStart} may wait for the disk. */
+    /** Returns true if calling {@link #advanceLogStart} with this offset may block on disk I/O. */
     public boolean blocksToStartAt(long offset) {
         return upkeep.blocksToStartAt(offset);
     }
 
-    /** True if {@link #recorded} may need an fsync. */
+    /** Returns true if reporting a checkpoint with this log start offset to {@link #recorded} may block on an fsync. */
     public boolean blocksToRecord(long startOffset) {
         return contents.start().blocksToCheckpoint(startOffset);
     }
@@ -473,7 +476,7 @@ public final class PartitionLog {
         upkeep.keepMarkersFrom(offset);
     }
 
-    /** As {@link CompactionCheckpoint#tombstonesGoneBelow}, for the markers removed since the log was opened. */
+    /** Returns the offset below which compaction may have removed transaction markers since the log was opened. */
     public long markersGoneBelow() {
         return upkeep.markersGoneBelow();
     }
@@ -493,17 +496,26 @@ public final class PartitionLog {
 
     // ---- flushing and closing
 
-    /** True if a round has work: batches, the indexes of a closed segment, or {@link #hasUnwrittenEpochs}. */
+    /**
+     * Returns true if there is something to flush: batches, the indexes of a closed segment, or leader epochs
+     * ({@link #hasUnwrittenEpochs}).
+     */
     public boolean needsFlush() {
         return ledger.isBehind(contents.active().nextOffset());
     }
 
-    /** True if the journal has taken a new leader epoch. The recovery point waits for a round without the journal. */
+    /**
+     * Returns true if a new leader epoch is durable only in the write-ahead journal. The recovery point then does not
+     * advance until a flush bypasses the journal.
+     */
     public boolean hasUnwrittenEpochs() {
         return ledger.hasUnwrittenEpochs();
     }
 
-    /** True if a log that is flushed seldom should not wait any longer: it has closed a segment, or has grown by much. */
+    /**
+     * Returns true if even a rarely flushed log should be flushed now, because it has closed a segment or has many
+     * unflushed bytes.
+     */
     public boolean hasMuchToFlush() {
         return ledger.hasSealed() || ledger.unflushedBytes(contents.active()) >= UNFLUSHED_BYTES_MAX;
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rebuilds producer states, and finds aborted transactions, from a snapshot and the batches behind it. Reads only the
- * headers of batches, but markers whole. For one thread.
+ * Rebuilds a partition's producer states, and finds its aborted transactions, by replaying the log from a producer
+ * snapshot. It reads transaction markers whole, and only the headers of other batches. Not thread-safe.
  */
 final class ProducerReplay {
     private final List<Segment> segments;

@@ -4,7 +4,10 @@ import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.log.state.ProducerStates;
 
-/** Keeps the producer states of one log within the broker's {@link ProducerStateBudget}. For one thread at a time. */
+/**
+ * Keeps the idempotent producer states of one log within the broker-wide limit, {@link ProducerStateBudget}. Not
+ * thread-safe.
+ */
 final class ProducerStateLimiter implements AutoCloseable {
     /** The number of new producers between overflow checks, each of which may scan all logs. */
     private static final int CHECK_INTERVAL = 64;
@@ -88,7 +91,10 @@ final class ProducerStateLimiter implements AutoCloseable {
         return states.count() < before;
     }
 
-    /** True if a replay from the last snapshot would bring back many forgotten producers, and take them for recent. */
+    /**
+     * Returns true if a new producer snapshot is due, because a replay from the last one would bring back many evicted
+     * producers and treat them as recently active.
+     */
     boolean needsSnapshot() {
         return forgottenSinceSnapshot >= Math.max(SNAPSHOT_FORGOTTEN_MIN, states.count() / SNAPSHOT_PARTS);
     }

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rebuilds the producer states and each segment's aborted transactions when a log is opened. Used once.
+ * Rebuilds the producer states and each segment's aborted transactions when a log is opened. An instance is used only
+ * once.
  *
- * <p>A {@code .txnindex} file only saves work. It is trusted as far as a snapshot's summary confirms its count and
- * checksum, and a summary also shows when there are no aborts. Everything else is read from the log again.
+ * <p>Aborted transactions are taken from a segment's {@code .txnindex} file only as far as a producer snapshot confirms
+ * them: the snapshot ends with a segment summary that holds their count, which may be zero, and their checksum.
+ * Everything else is read from the log again.
  */
 final class ProducerStateRecovery {
     private final PartitionFiles files;

@@ -125,7 +125,9 @@ final class Segment {
         lastAppendMs = Math.min(lastAppendMs, nowMs);
     }
 
-    /** True if a batch of this size that ends at this offset may be appended before the segment is full. */
+    /**
+     * Returns true if a batch with this size and last offset fits into the segment. An empty segment accepts any batch.
+     */
     boolean hasRoomFor(int batchBytes, long lastOffset, int segmentBytes) {
         boolean fits = (long) sizeBytes + batchBytes <= segmentBytes && lastOffset - baseOffset <= Integer.MAX_VALUE;
         return isEmpty() || fits;

@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Archives the records that an unclean election or a repair has cut from a log, as {@code orders-3.TOPICID.N-kept}.
- * They may be the last copy, so only an operator deletes them. They outlive their topic, which may have to be deleted
- * in order to import them.
+ * Archives the records that an unclean election or a repair has truncated from a log, in a directory such as
+ * {@code orders-3.TOPICID.N-kept}. An archive may be the last copy of its records, so only an operator deletes it. It
+ * even survives the deletion of its topic, because the operator may have to delete the topic before importing the
+ * archive.
  */
 public final class TruncatedLogArchive {
     public static final String SUFFIX = "-kept";

@@ -17,7 +17,7 @@ final class Batches {
         return build(BatchOptions.plain(Compression.NONE), timestampMs, values);
     }
 
-    /** The same, of an idempotent producer. */
+    /** Builds an idempotent producer's batch of records with these values, all with the same timestamp. */
     static ByteBuffer ofProducer(long producerId, int epoch, int sequence, String... values) {
         return build(BatchOptions.idempotent(Compression.NONE, producerId, (short) epoch, sequence), 1000, values);
     }

@@ -18,7 +18,8 @@ import java.util.SortedSet;
  * Builds the metadata commands that persist the steps of one attempt at a mirror's promotion or failover
  * ({@link MirrorChangeOver}). Pure.
  *
- * @param isStored false below metadata version 6. There only the links change, each by a command of its own
+ * @param isStored whether the metadata stores the attempt itself, which needs metadata version 6. Otherwise only each
+ *     topic's mirroring state is changed, with one command per topic
  */
 record ChangeOverAttemptRecorder(String mirror, long id, int broker, boolean isStored) {
 
@@ -26,7 +27,10 @@ record ChangeOverAttemptRecorder(String mirror, long id, int broker, boolean isS
         return new ChangeOverAttemptRecorder(mirror, id, broker, image.supports(Feature.MIRROR_PROGRESS));
     }
 
-    /** True if another attempt has taken over from this one, which has stored a step. */
+    /**
+     * Returns true if another attempt at the promotion or failover has replaced this one. Call it only after this
+     * attempt has stored a step.
+     */
     boolean isReplaced(ClusterImage image) {
         return isStored && image.mirrors().progress(mirror).attemptId() != id;
     }

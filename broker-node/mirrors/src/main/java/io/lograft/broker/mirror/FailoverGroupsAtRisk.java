@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Collects the consumer groups that could skip records after a mirror's failover. Such a group either has no offset
- * here yet, so its consumers may start at the log end, or has one that is ahead of its copied output. Pure; not
+ * Collects the consumer groups that could skip records after a mirror's failover to this cluster. A group is at risk if
+ * none of its offsets for a partition was copied here, so that its consumers may start at the log end. A group that
+ * writes results to other topics is also at risk if its offset is past input whose results were not copied. Pure; not
  * thread-safe.
  */
 public final class FailoverGroupsAtRisk {

@@ -89,7 +89,10 @@ public final class MirrorAclChangePlanner {
         return commands(mirror, followed, steps);
     }
 
-    /** True if the source had this entry when it was copied last, even if this cluster has removed it since. */
+    /**
+     * Returns whether the source cluster had this entry at the mirror's last copy, even if this cluster has removed it
+     * since.
+     */
     public static boolean wasCopied(AccessEntry entry, FollowedAccess followed) {
         return followed.seen().contains(fingerprint(entry));
     }

@@ -28,14 +28,14 @@ import java.util.function.ToLongFunction;
 
 /**
  * The state machine that makes mirrored topics writable, by a planned promotion or by a failover. A promotion passes
- * through every {@link Phase} in order, except SKIP_IDS. A failover has only those that need no source: STOP, SETTLE,
- * SKIP_IDS, COMPLETE and SPREAD.
+ * through every {@link Phase} in order, except SKIP_IDS. A failover has only the phases that do not need the source
+ * cluster: STOP, SETTLE, SKIP_IDS, COMPLETE and SPREAD.
  *
  * <p>Each change is persisted before it is made, and COMPLETE is one entry of the metadata log. So if the broker dies,
- * either all topics are writable, or the metadata holds all that {@link MirrorChangeOverUndo} needs. A phase that is
- * blocked or fails is retried until the deadline, and then the attempt is undone too.
+ * either all topics are writable, or the metadata holds all that {@link MirrorChangeOverUndo} needs to roll the attempt
+ * back. A phase that is blocked or fails is retried until the deadline, and then the attempt is rolled back too.
  *
- * <p>Pure. Owned by: its runner.
+ * <p>Pure. Owned by: the caller that executes its steps.
  */
 public final class MirrorChangeOver implements MirrorChangeOverCore {
     static final long POLL_MS = 200;
@@ -49,9 +49,9 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
     private static final long SPREAD_MS = 5_000;
 
     /**
-     * What the operator asks for.
+     * An operator's request to promote or fail over a mirror's topics.
      *
-     * @param topics empty for all, which ends the mirror
+     * @param topics empty for all of the mirror's topics, which ends the mirror
      */
     public record Request(String mirror, List<String> topics, boolean isFailover, long deadlineMs) {
         public TopicLink.State goal() {

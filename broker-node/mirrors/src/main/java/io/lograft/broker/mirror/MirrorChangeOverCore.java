@@ -4,7 +4,8 @@ import io.lograft.metadata.image.ClusterImage;
 
 /**
  * The common interface of the state machines for a mirror's promotion or failover ({@link MirrorChangeOver}) and for
- * its rollback ({@link MirrorChangeOverUndo}). One effect is in flight at a time.
+ * its rollback ({@link MirrorChangeOverUndo}). Each state machine requests one action at a time, and waits for its
+ * result.
  */
 public interface MirrorChangeOverCore {
 

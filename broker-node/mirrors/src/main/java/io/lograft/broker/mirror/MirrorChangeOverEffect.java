@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * The next action of a mirror's promotion or failover ({@link MirrorChangeOver}). Each effect's comment names the event
- * that reports its success.
+ * An action that {@link MirrorChangeOver}, the state machine of a mirror's promotion or failover, requests next. Each
+ * action's comment names the event that reports its success.
  */
 public sealed interface MirrorChangeOverEffect {
 

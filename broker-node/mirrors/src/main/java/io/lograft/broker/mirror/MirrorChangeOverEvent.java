@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The result of a {@link MirrorChangeOverEffect} during a mirror's promotion or failover. */
+/**
+ * An input to the state machine that promotes or fails over a mirror: the result of the last action
+ * ({@link MirrorChangeOverEffect}) that it requested.
+ */
 public sealed interface MirrorChangeOverEvent {
 
     /** The effect is carried out. It is also the first event of a run. */

@@ -18,21 +18,24 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Undoes a promotion or failover that has failed, or whose broker has died: the topics are copied again, and the source
- * takes records again.
+ * Rolls back an attempt to switch from a source cluster to its mirror (a promotion or failover), after the attempt has
+ * failed or its broker has died. Mirroring resumes, and the source's topics become writable again.
+ *
+ * <p>STORING records the step UNDOING in the metadata, THAWING makes the source's topics writable, CHECKING reads
+ * whether they are, and CLEARING ends the attempt.
  *
  * <pre>
- * STORING   → THAWING   the step UNDOING is stored, so the attempt cannot complete, and no other has taken over
+ * STORING   → THAWING   UNDOING is stored, so the attempt cannot complete, and no other attempt has taken over
  * THAWING   → CHECKING  the source has refused a change, which does not matter if the topic is writable anyway
- * CHECKING  → CHECKING  after a pause, while the source does not answer
- * CHECKING  → STORING   after a pause, because a topic is still read-only
+ * CHECKING  → CHECKING  after a backoff, while the source does not respond
+ * CHECKING  → STORING   after a backoff, because a topic is still read-only
  * any       → CLEARING  no topic is read-only at the source any more
  * </pre>
  *
- * Each change at the source follows a step that was just stored. Otherwise a broker that is cut off from the quorum could
- * make the source writable after another one has completed a promotion.
+ * <p>The source is changed only right after a successful write to the metadata. Otherwise a broker that is cut off from
+ * the quorum could make the source writable after another broker has completed a promotion.
  *
- * <p>Pure. Owned by: its run.
+ * <p>Pure. Owned by: the run that carries out its effects.
  */
 public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     static final long RETRY_MS = 5_000;
@@ -90,7 +93,10 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
         return undo;
     }
 
-    /** True if this broker is to undo the stored attempt, unless it has a run of its own for that mirror. */
+    /**
+     * Returns true if this broker is responsible for rolling back the promotion or failover attempt stored in the
+     * metadata. The caller must not roll back while this broker is itself running one for that mirror.
+     */
     public static boolean isDueAt(BrokerId self, MirrorProgress progress, ClusterImage image) {
         return progress.attempt()
                 .map(attempt -> new BrokerId(attempt.broker()))

@@ -9,9 +9,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Sizes a mirror's fetch requests. One fetch is in flight to each source broker, and its size is that broker's window.
- * A window doubles while the source fills it quickly, and shrinks on a slow or idle link. In-flight fetches and
- * uncommitted records stay within the mirror's memory. Pure; not thread-safe.
+ * Chooses the size of the fetch requests with which a mirror copies records from another cluster. One fetch is in
+ * flight to each source broker. Its size (the window) doubles while that broker returns full responses quickly, and
+ * shrinks on a slow or idle link. In-flight fetches and uncommitted records together stay within the mirror's memory
+ * limit. Pure; not thread-safe.
  */
 public final class MirrorFetchSizer {
     private static final int FIRST_BYTES = 1 << 20;
@@ -27,9 +28,9 @@ public final class MirrorFetchSizer {
     private static final int THROTTLED_FETCHES_PER_SECOND = 4;
 
     /**
-     * What bounds the fetches now.
+     * The current limits on the size of a mirror's fetches.
      *
-     * @param brokerCount of the source's brokers that lead copied partitions
+     * @param brokerCount the number of source brokers that lead copied partitions
      * @param throttleBytesPerSecond 0 for none
      */
     public record Bounds(long memoryBytes, long appendingBytes, int brokerCount, long throttleBytesPerSecond) {}

@@ -11,12 +11,13 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
- * Holds mirrored group offsets back until the records that were written before them are mirrored too.
+ * Delays copying a consumer group's offsets from a mirror's source cluster until all records written before those
+ * commits are mirrored too.
  *
  * <p>A group that writes to other topics commits an offset only after its output is acknowledged. That output therefore
- * lies below the source's high watermarks as read after the offset. Once every partition is copied that far, a failover
- * cannot make the group skip input whose output is missing. The source does not reveal which group writes where, so all
- * groups wait for all partitions. A lagging partition makes the offsets older, but never wrong.
+ * lies below the source's high watermarks if these are read after the commit. Once every partition is copied that far,
+ * a failover cannot make the group skip input whose output is missing. The source does not reveal which group writes
+ * where, so all groups wait for all partitions. A lagging partition makes the offsets older, but never wrong.
  *
  * <p>Pure; not thread-safe.
  */

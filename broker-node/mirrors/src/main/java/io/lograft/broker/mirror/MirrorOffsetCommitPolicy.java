@@ -12,11 +12,12 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>An offset is never beyond the copied records, or its consumer would reset after a failover.
- *   <li>A group that has moved here does not fall back to its last offset at the source, even while it has no members.
+ *   <li>A group whose consumers have moved to this cluster does not fall back to its last offset at the source, even
+ *       while it has no members.
  * </ul>
  *
- * <p>It tracks the offsets that it has handled. Without that history it only moves offsets forward. Pure; not
- * thread-safe.
+ * <p>The policy tracks the source offsets that it has already handled. Where it has no such history, it only moves
+ * offsets forward. Pure; not thread-safe.
  */
 public final class MirrorOffsetCommitPolicy {
     /** An offset that does not change is committed again after this time, or it would expire here. */
@@ -68,7 +69,10 @@ public final class MirrorOffsetCommitPolicy {
         due.forEach((partition, position) -> ofGroup.put(partition, new Handled(position, nowMs)));
     }
 
-    /** True if an offset of the source has been copied, or has given way to a later one here. */
+    /**
+     * Returns true if a source offset for this group and partition has been copied, or skipped in favour of a later one
+     * in this cluster.
+     */
     public boolean hasHandled(String group, TopicPartition partition) {
         return last(group, partition) != null;
     }

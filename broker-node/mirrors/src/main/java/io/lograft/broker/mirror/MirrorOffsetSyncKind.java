@@ -8,8 +8,8 @@ import io.lograft.model.PartitionId;
 import java.util.Collection;
 
 /**
- * Distinguishes a mirror's periodic sync of group offsets from the final one of a promotion. They may run concurrently
- * on different brokers. Pure.
+ * Distinguishes a mirror's periodic sync of group offsets from the final sync during a promotion (the planned switch to
+ * this cluster). The two syncs may run concurrently on different brokers. Pure.
  */
 public enum MirrorOffsetSyncKind {
     /**

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state machine that mirrors one partition from the source cluster, during one local leadership. It fetches from
- * the local log end. After any error it rereads the local tail, and compares it with the source before it appends.
+ * The state machine that mirrors one partition from the source cluster, for as long as this broker leads the local
+ * copy. It fetches from the source, starting at the local log end offset. After any error it rereads the last local
+ * records (the tail), and compares them with the source's before it appends.
  *
  * <pre>
  * STOPPED  → OPENING   the metadata enables mirroring
@@ -277,7 +278,10 @@ public final class MirrorPartitionCore {
         followLogStart(effects);
     }
 
-    /** True if the time at which the copy had everything is to be stored, because the stored one is missing or far older. */
+    /**
+     * Returns true if the time at which this copy of a compacted partition was last caught up with its source should be
+     * stored, because the stored time is missing or far older.
+     */
     public boolean hasNewerTime(Optional<Long> storedAgeMs, long nowMs) {
         if (phase != Phase.COPYING || !opened.isCompacted()) {
             return false;

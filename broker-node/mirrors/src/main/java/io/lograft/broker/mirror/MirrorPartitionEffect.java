@@ -4,7 +4,10 @@ import io.lograft.metadata.command.TopicLink;
 import io.lograft.record.RecordBatch;
 import java.util.List;
 
-/** An action that a mirrored partition's {@link MirrorPartitionCore} returns for its shell to carry out, in order. */
+/**
+ * An action requested by {@link MirrorPartitionCore}, the state machine that copies one partition from another cluster.
+ * The caller carries out the actions in order.
+ */
 public sealed interface MirrorPartitionEffect {
 
     /** Appends the batches, only if the log ends at the first one's offset. They follow each other without a gap. */

@@ -5,9 +5,9 @@ import io.lograft.model.TopicPartition;
 /**
  * The state and lag of one mirrored partition, as its leader reports them.
  *
- * @param state one of the words below, as {@code mirror.proto} lists them
+ * @param state one of this record's string constants, as {@code mirror.proto} lists them
  * @param endOffset the offset after the committed records; -1 if it is not known
- * @param sourceEndOffset the source's end when it last answered, or -1
+ * @param sourceEndOffset the source partition's end offset in its last response, or -1
  */
 public record MirrorPartitionReport(
         TopicPartition partition, String state, long endOffset, long sourceEndOffset, long lagMs, String note) {

@@ -23,11 +23,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The settings and start offsets that a mirror gives to its copy of a source queue. Start offsets pass the
- * {@link MirrorOffsetBarrier} like a group's offsets. Until one has passed, the partition starts at its first record,
- * so a failover can repeat jobs but skips none. Pure.
+ * The settings and start offsets that a mirror gives to its copy of a queue (share group) of the source cluster. As
+ * with a group's offsets, {@link MirrorOffsetBarrier} holds a start offset back until the records written before it are
+ * mirrored. Until it releases one, the queue starts at the partition's first record, so a failover can redeliver
+ * records but skips none. Pure.
  *
- * @param starts {@link #UNKNOWN} leaves a partition as it is, if the queue has started on it here
+ * @param starts the start offset of each partition; {@link #UNKNOWN} keeps the local start offset, if the queue already
+ *     has one
  * @param notes sentences about what is not copied
  */
 public record MirrorQueuePlan(

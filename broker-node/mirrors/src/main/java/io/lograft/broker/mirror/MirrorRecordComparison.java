@@ -11,7 +11,8 @@ import java.util.Optional;
 /**
  * Compares an offset range of a mirrored partition with its source, record by record, and holds the result. Pure.
  *
- * @param unmatchedCount records that only one side has, for a good reason
+ * @param unmatchedCount the number of records that only one side has, where compaction or an aborted transaction can
+ *     explain the difference
  */
 public record MirrorRecordComparison(long equalCount, long unmatchedCount, Optional<String> difference) {
 

@@ -171,7 +171,7 @@ public final class MirrorSourceBatchFilter {
         return nextOffset;
     }
 
-    /** True if compaction has removed records among the offsets that were read. */
+    /** Returns whether compaction at the source has removed records within the offset range that was read. */
     boolean hasHoles() {
         return hasHoles;
     }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Checks, during a mirror's promotion, that writes to the source's topics have stopped and that the copies have reached
- * their ends. Pure.
+ * Checks that writes to a mirror's source topics have stopped, and that all their records have been copied. It runs
+ * during a promotion, the planned switch from the source cluster to the mirror. Pure.
  */
 final class MirrorSourceQuiescenceCheck {
     /** Kafka cannot refuse producers, so a quiet time is the only sign that they have stopped. */

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A mirror's decision for one source topic, such as to create it, keep following it, reverse its direction, or skip it.
- * Pure.
+ * A mirror's decision for one source topic, such as to create a local copy, keep copying, reverse the direction of
+ * mirroring, or skip the topic. Pure.
  */
 public sealed interface MirrorTopicPlan {
 

@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The ACLs that a mirror copies from its source. It copies none if a DENY rule would have no effect here, because the
- * rest would then admit users whom the source refuses. Pure.
+ * The ACLs that a mirror copies from its source cluster. None is copied if one of the DENY rules would have no effect
+ * in this cluster, because the remaining rules would then admit users whom the source refuses. Pure.
  *
- * @param rules those that deny come first, so that an interrupted copy admits too few users and not too many
+ * @param rules the ACLs, with the DENY rules first, so that an interrupted copy admits too few users and not too many
  * @param notes sentences for the operator
  */
 public record MirroredAcls(List<AccessRule> rules, List<String> notes) {

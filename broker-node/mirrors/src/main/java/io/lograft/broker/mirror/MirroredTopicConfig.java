@@ -18,9 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The values of the {@link MirroredTopicSettingFilter} that a mirrored topic takes from its source. Pure.
+ * The topic settings that a mirrored topic copies from its source topic, as selected by
+ * {@link MirroredTopicSettingFilter}. Pure.
  *
- * @param refused the values that this cluster does not allow
+ * @param refused the source's values that this cluster does not allow
  */
 public record MirroredTopicConfig(SortedMap<String, String> values, SortedMap<String, String> refused) {
     private static final Set<String> RETENTION =
@@ -67,7 +68,10 @@ public record MirroredTopicConfig(SortedMap<String, String> values, SortedMap<St
                 .contains("compact");
     }
 
-    /** Empty if nothing was refused. */
+    /**
+     * Returns a note that lists the source's settings whose values this cluster refused, or an empty string if there
+     * are none.
+     */
     public String note() {
         return refused.isEmpty()
                 ? ""

@@ -15,9 +15,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /**
- * The cluster that a mirror copies. For one thread, on which the futures complete during {@link #poll}. Every future
- * completes in limited time, or fails with a {@link RequestFailedException}. Brokers are known by the last
- * {@link #view}.
+ * The client through which a mirror reads its source, the cluster that it copies. Broker ids refer to the metadata last
+ * fetched by {@link #view}.
+ *
+ * <p>Only one thread may use it, and its futures complete on that thread during {@link #poll}. Every future completes
+ * in limited time, or fails with a {@link RequestFailedException}.
  */
 public interface SourceCluster extends AutoCloseable {
 

@@ -14,8 +14,8 @@ import java.util.SortedMap;
 /**
  * The metadata of a mirror's source cluster: its id, live brokers, topics and partition leaders.
  *
- * @param brokers the ids of those that are live; never empty
- * @param refusals why the source does not describe a topic, unless it has no such topic
+ * @param brokers the ids of the live brokers; never empty
+ * @param refusals why the source refused to describe each topic; topics that do not exist there are left out
  */
 public record SourceClusterMetadata(
         String clusterId, List<Integer> brokers, SortedMap<String, Topic> topics, Map<String, String> refusals) {
@@ -32,7 +32,9 @@ public record SourceClusterMetadata(
         return brokers.getFirst();
     }
 
-    /** Empty if the source has no such partition, or no live leader for it. */
+    /**
+     * Returns the partition's leader in the source cluster, or empty if the partition is unknown or has no live leader.
+     */
     public Optional<Leader> leader(TopicPartition partition) {
         return Optional.ofNullable(topics.get(partition.topic()))
                 .filter(topic -> partition.partition() < topic.leaders().size())

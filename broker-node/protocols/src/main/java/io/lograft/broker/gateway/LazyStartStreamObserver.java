@@ -3,9 +3,9 @@ package io.lograft.broker.gateway;
 import io.grpc.stub.StreamObserver;
 
 /**
- * Wraps a stream of the simple API, and runs a start action when its first request arrives. The stream gets its thread
- * only then, after that request is authorized, so an unauthorized client cannot hold a thread. Called by one thread at
- * a time.
+ * Wraps the request stream of a gRPC {@code LogService} call, and starts the call's work when the first request
+ * arrives. The call gets its thread only then, after that request is authorized, so an unauthorized client cannot hold
+ * a thread. Called by one thread at a time.
  */
 final class LazyStartStreamObserver<Q> implements StreamObserver<Q> {
     private final StreamObserver<Q> session;

@@ -51,8 +51,9 @@ import org.slf4j.LoggerFactory;
  * Serves the simple API (the gRPC {@code LogService}), with which clients produce and consume plain records using only
  * generated stubs.
  *
- * <p>It validates each request, and runs it through the gateway on a thread that may block. Each user's concurrent
- * calls of each kind are limited, and further calls fail with BUSY. Thread-safe.
+ * <p>It validates each request, and runs it through the gateway (which acts as an SDK client on the caller's behalf) on
+ * a thread that may block. Each user's concurrent calls of each kind are limited, and further calls fail with BUSY.
+ * Thread-safe.
  */
 public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogServiceApi.class);

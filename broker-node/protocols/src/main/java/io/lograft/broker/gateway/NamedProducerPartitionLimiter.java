@@ -10,7 +10,9 @@ import io.lograft.model.Failure;
 import java.util.function.Supplier;
 
 /**
- * Limits, for each tenant, the number of partitions for which the simple API's named producers hold state. Thread-safe.
+ * Limits, for each tenant, the number of partitions for which the broker holds the state of named producers (producers
+ * with a client-chosen name, which avoid duplicates across restarts). It applies to the simple API, in which the broker
+ * runs the producer on a client's behalf. Thread-safe.
  */
 final class NamedProducerPartitionLimiter {
     private static final int PARTITIONS_PER_STREAM = 32;

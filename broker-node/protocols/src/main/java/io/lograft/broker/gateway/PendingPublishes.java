@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * Tracks the incomplete requests of one Publish stream of the simple API, and decides which response to send next.
+ * Tracks the incomplete requests of one gRPC Publish stream, on which a client sends records for the broker to produce,
+ * and decides which response to send next.
  *
- * <p>Responses are complete and in order, unless the client accepts partial ones. In that case a request becomes "late"
- * at its second tick: its results so far are sent, and it no longer counts against the stream's window. Pure; guarded
- * by its session.
+ * <p>By default, each request gets one complete response, in request order. If the client accepts partial responses, a
+ * request that is still incomplete at the second timer tick becomes "late": its results so far are sent, and it no
+ * longer counts against the stream's in-flight limit. Pure; guarded by its {@link PublishSession}.
  */
 final class PendingPublishes {
     /** The additional windows that late requests may occupy. */
@@ -129,7 +130,7 @@ final class PendingPublishes {
         return requests.isEmpty();
     }
 
-    /** True if the client has all results but those of late records. */
+    /** Returns true if all results have been sent to the client, except those still missing from late requests. */
     boolean isDrained() {
         return timely.records == 0 && due.isEmpty();
     }

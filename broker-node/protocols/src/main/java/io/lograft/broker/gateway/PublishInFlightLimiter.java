@@ -4,7 +4,10 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.record.RecordHeader;
 import java.util.concurrent.Semaphore;
 
-/** Limits the in-flight bytes of the simple API's Publish streams that share one producer. Blocking and thread-safe. */
+/**
+ * Limits the in-flight bytes of the gRPC Publish streams that share one producer inside the broker. Clients without an
+ * SDK write records through such streams. Thread-safe; calls may block.
+ */
 final class PublishInFlightLimiter {
     private static final int OVERHEAD_BYTES = 100;
 

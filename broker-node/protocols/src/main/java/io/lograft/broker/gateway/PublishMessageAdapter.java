@@ -9,8 +9,8 @@ import io.lograft.proto.v1.PublishResponse;
 import java.util.function.Function;
 
 /**
- * Adapts the messages of the simple API's Publish and PublishBatch streams, so that a {@link PublishSession} can treat
- * a single record as a batch of one. Pure.
+ * Gives the messages of the gRPC Publish (one record) and PublishBatch streams a common form, so that a
+ * {@link PublishSession} can treat a single record as a batch of one. Pure.
  */
 record PublishMessageAdapter<Q, R>(Function<Q, PublishBatchRequest> batch, Function<PublishResults, R> response) {
     static final PublishMessageAdapter<PublishRequest, PublishResponse> SINGLE = new PublishMessageAdapter<>(

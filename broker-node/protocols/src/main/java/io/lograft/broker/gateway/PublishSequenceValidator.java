@@ -6,8 +6,9 @@ import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.record.NamedProducerId;
 
 /**
- * Validates the requests of one Publish stream of the simple API. The producer name is set by the first request and
- * never changes, sequence numbers increase, and no batch is too long. Pure; owned by the thread that reads the stream.
+ * Validates the requests of one Publish stream of the simple API (the gRPC API for clients without an SDK). It checks
+ * that the producer name, which serves to avoid duplicates, is set by the first request and never changes, that
+ * sequence numbers increase, and that no batch has too many records. Pure; owned by the thread that reads the stream.
  */
 final class PublishSequenceValidator {
     static final int BATCH_RECORDS_MAX = 1_000;

@@ -19,11 +19,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Serves one Publish or PublishBatch stream of the simple API.
+ * Serves one Publish or PublishBatch stream of the simple API, the gRPC API through which clients without an SDK
+ * produce via any broker.
  *
- * <p>Requests arrive on a network thread and are queued. A dedicated thread, which may block, passes them to the
- * writer. Results arrive on any thread, and {@link PendingPublishes} decides when they are sent. Reading pauses while
- * too many bytes are unwritten or too many records lack a response, including responses that the client has not read.
+ * <p>Requests arrive on a network thread and are queued. A dedicated thread, which may block, produces their records.
+ * Results arrive on any thread, and {@link PendingPublishes} decides when to send the responses. Reading from the
+ * client pauses while too many bytes are unwritten, or too many records have no response that the client has read.
  */
 final class PublishSession<Q, R> extends SimpleApiStreamSession<Q, R> {
     /**

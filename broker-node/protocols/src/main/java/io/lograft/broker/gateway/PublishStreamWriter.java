@@ -4,8 +4,8 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.model.Failure;
 
 /**
- * Produces the records of one Publish stream of the simple API, with acks=all. Used by one thread; results arrive on
- * any thread.
+ * Produces the records of one streaming Publish call of the gRPC {@code LogService}, with acks=all. Used by one thread;
+ * results arrive on any thread.
  */
 interface PublishStreamWriter extends AutoCloseable {
 

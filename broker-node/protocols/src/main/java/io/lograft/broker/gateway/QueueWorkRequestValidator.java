@@ -8,7 +8,10 @@ import io.lograft.proto.v1.WorkRequest;
 import java.time.Duration;
 import java.util.List;
 
-/** Validates the simple API's requests about queues. A fault is thrown as INVALID_REQUEST. Pure. */
+/**
+ * Validates the queue (share group) requests of the simple API (the gRPC API for clients without an SDK). An invalid
+ * request causes an exception with INVALID_REQUEST. Pure.
+ */
 final class QueueWorkRequestValidator {
     private static final int TOPICS_MAX = 1_000;
 

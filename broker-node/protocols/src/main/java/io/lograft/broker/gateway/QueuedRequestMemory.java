@@ -7,7 +7,10 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.wire.GrpcErrors;
 
-/** Charges the queued requests of one simple API call to its tenant's memory budget. Thread-safe. */
+/**
+ * Accounts for the memory of the requests that wait in one call of the simple API (the gRPC service that needs no SDK).
+ * The memory is charged to the budget of the calling user, or of an anonymous client's address. Thread-safe.
+ */
 final class QueuedRequestMemory implements AutoCloseable {
     static final int STEP_BYTES = 16 << 10;
 
@@ -53,7 +56,10 @@ final class QueuedRequestMemory implements AutoCloseable {
         return isTaken;
     }
 
-    /** True once streams should keep to one request at a time, so that they are slowed down before any is refused. */
+    /**
+     * Returns true if memory for queued requests is low. gRPC streams should then take one request at a time, so that
+     * clients are slowed down before any request is rejected.
+     */
     boolean isScarce() {
         return !lease.hasRoom(budgets.queuedRequests().shareMax() / 2);
     }

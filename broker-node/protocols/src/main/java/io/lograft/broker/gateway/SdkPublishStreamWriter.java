@@ -13,11 +13,12 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
- * Writes the records of one Publish stream of the simple API with an SDK producer, and blocks at that producer's limit
- * of in-flight bytes.
+ * Writes the records that a client sends on one gRPC Publish stream, using an SDK producer inside the broker. It blocks
+ * at that producer's limit of in-flight bytes.
  *
- * <p>A missing topic is cached for a second, so that its records do not each wait for a lookup. A named producer needs
- * no such cache, because it fails all further records for that topic itself.
+ * <p>The absence of a topic is cached for a second, so that its records do not each wait for a lookup. A named producer
+ * (one that avoids duplicates under a name that the client chose) needs no such cache, because it fails all further
+ * records for that topic itself.
  */
 final class SdkPublishStreamWriter implements PublishStreamWriter {
     private static final long MISSING_NS = 1_000_000_000;

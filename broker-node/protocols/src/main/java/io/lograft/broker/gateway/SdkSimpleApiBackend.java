@@ -30,9 +30,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Implements the simple API's reads and writes with the Java SDK, which bootstraps from this broker and finds leaders
- * like any client. Connects on first use. Unnamed writes share producers, and therefore batches. Each read has its own
- * consumer.
+ * Implements the reads and writes of the simple API, the gRPC service for clients that have only generated stubs. It
+ * runs the Java SDK inside the broker, which connects to this broker on first use and finds leaders like any client.
+ * Writes that carry no producer name share producers, and therefore batches. Each read has its own consumer.
  */
 final class SdkSimpleApiBackend implements SimpleApiBackend {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);

@@ -32,7 +32,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the records of one Subscribe stream of the simple API with an SDK consumer. Not thread-safe. */
+/**
+ * Reads the records for one streaming Subscribe call of the gRPC {@code LogService}, using an SDK consumer inside the
+ * broker. Not thread-safe.
+ */
 final class SdkSubscribeStreamReader implements SubscribeStreamReader {
     private static final Logger LOG = LoggerFactory.getLogger(SdkSubscribeStreamReader.class);
     private static final long PREFETCH_BYTES_MIN = 64 << 10;

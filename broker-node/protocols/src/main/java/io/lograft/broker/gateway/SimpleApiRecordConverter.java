@@ -13,7 +13,10 @@ import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
-/** Converts between the protobuf records of the simple API and the SDK's records. Pure. */
+/**
+ * Converts between the SDK's records and the protobuf records of the simple API, the gRPC API in which the broker
+ * produces and consumes on a client's behalf. Pure.
+ */
 final class SimpleApiRecordConverter {
     private SimpleApiRecordConverter() {}
 

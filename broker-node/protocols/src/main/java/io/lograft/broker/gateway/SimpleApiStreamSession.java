@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The common lifecycle of the simple API's Publish, Subscribe and Work streams. Requests are read one at a time, so
- * that a subclass can pause reading. A stream ends exactly once, whether the client, the stream's thread or the broker
- * ends it. Thread-safe.
+ * The common lifecycle of the Publish, Subscribe and Work streams of the simple API (the gRPC API for clients without
+ * an SDK). Requests are read one at a time, so that a subclass can pause reading. A stream ends exactly once, whether
+ * the client, the stream's thread or the broker ends it. Thread-safe.
  */
 abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(SimpleApiStreamSession.class);

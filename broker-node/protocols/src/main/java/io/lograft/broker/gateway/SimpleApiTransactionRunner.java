@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs the simple API's Transact calls for one transactional id, with the SDK's transactional producer.
+ * Runs the Transact calls of the simple API (the gRPC {@code LogService}) for one transactional id, with the SDK's
+ * transactional producer. A call atomically writes records, commits a group's offsets, or does both.
  *
- * <p>A retried call is a duplicate if the group has already committed its offsets. They are fetched after this producer
- * has fenced all others with the same id. So an earlier attempt has either ended by then, or can no longer commit.
+ * <p>A retried call is a duplicate if it has offsets, and the group has already committed them. The committed offsets
+ * are fetched for this check only after this producer has fenced all others with the same id. So an earlier attempt has
+ * either ended by then, or can no longer commit.
  *
  * <p>Not thread-safe.
  */

@@ -21,9 +21,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves one Work stream of the simple API, on which a client consumes a queue. The stream's thread receives records
- * within the client's credit, and sends them and the settlement results. Settlements are forwarded on the thread that
- * receives them, because that does not block. Thread-safe.
+ * Serves one gRPC Work stream, on which the broker consumes a queue (share group) on a client's behalf, as part of the
+ * simple API.
+ *
+ * <p>The stream's own thread sends records, as many as the client is ready to receive (its credit), and the results of
+ * the client's settlements (acknowledge, retry, reject or release). Forwarding a settlement to the queue does not
+ * block, so the thread that receives the settlement does it. Thread-safe.
  */
 final class SimpleApiWorkerSession extends SimpleApiStreamSession<WorkRequest, WorkResponse> {
     private static final int UNSETTLED_MAX = 10_000;

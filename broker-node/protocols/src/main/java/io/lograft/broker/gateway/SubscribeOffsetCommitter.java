@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Commits the offsets of one Subscribe stream of the simple API, and sends the results in order. If too many commits
- * are in flight, a new one waits for the oldest. Owned by: the stream's thread.
+ * Commits the offsets of one gRPC Subscribe stream, on which the broker consumes on a client's behalf, and sends the
+ * results in order. If too many commits are in flight, a new one waits for the oldest. Owned by: the stream's thread.
  */
 final class SubscribeOffsetCommitter {
     private static final int IN_FLIGHT_MAX = 64;

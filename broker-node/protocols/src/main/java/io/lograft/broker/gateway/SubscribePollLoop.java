@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The poll loop of one Subscribe stream of the simple API. Sends records within the client's credit, notifies the
- * client of rebalances, and applies its commits and releases. Holds at most the records of one poll, plus the reader's
- * prefetch. Owned by: the stream's thread.
+ * The poll loop of one gRPC Subscribe stream, on which the broker consumes on a client's behalf. It sends as many bytes
+ * of records as the client has allowed (its credit), notifies the client of rebalances, and applies the client's offset
+ * commits and releases of revoked partitions. It holds at most the records of one poll, plus what the underlying
+ * consumer has prefetched. Owned by: the stream's thread.
  */
 final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListener {
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.

@@ -3,7 +3,10 @@ package io.lograft.broker.gateway;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.TopicPartition;
 
-/** Validates the requests of a Subscribe stream of the simple API. Pure. */
+/**
+ * Validates the requests on a consumer's Subscribe stream in the simple API, the gRPC API for clients that use only
+ * generated code and one broker's address. Pure.
+ */
 final class SubscribeRequestValidator {
     static final int RELEASE_TIMEOUT_MS_DEFAULT = 5_000;
     private static final int RELEASE_TIMEOUT_MS_MAX = 60_000;

@@ -10,8 +10,9 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * The gRPC side of one Subscribe stream of the simple API. Validates requests, queues them for the stream's thread, and
- * sends that thread's responses. Reading pauses while the queue is full. Thread-safe.
+ * Handles the messages of one gRPC Subscribe stream, through which a client without an SDK consumes records. It
+ * validates requests, queues them for the thread that serves the subscription, and sends that thread's responses.
+ * Reading from the client pauses while the request queue is full. Thread-safe.
  */
 final class SubscribeSession extends SimpleApiStreamSession<SubscribeRequest, SubscribeResponse> {
     private static final int INBOX_MAX = 64;
@@ -129,12 +130,12 @@ final class SubscribeSession extends SimpleApiStreamSession<SubscribeRequest, Su
         return poll().getStart();
     }
 
-    /** True while the client reads. */
+    /** Returns whether the stream is open and the client can receive another message. */
     synchronized boolean isReady() {
         return !isClosed && observer.isReady();
     }
 
-    /** True once the client sends nothing more. */
+    /** Returns whether the client has finished sending, or the stream is closed. */
     synchronized boolean hasEnded() {
         return hasEnded || isClosed;
     }

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs one kind of simple API call on threads, and limits the concurrent calls of each tenant. A tenant at its limit
- * leaves a third as many slots for the others. Thread-safe.
+ * Runs one kind of call of the simple API (the gRPC API for clients without an SDK) on virtual threads. It limits the
+ * concurrent calls of each tenant, which is a user or an anonymous client's IP address. The total limit is a third
+ * higher than one tenant's limit, so that room remains for other tenants. Thread-safe.
  */
 final class TenantCallExecutor implements AutoCloseable {
     private final ResourceLimitKind limit;

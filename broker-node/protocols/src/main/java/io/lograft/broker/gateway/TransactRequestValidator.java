@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Validates and parses a Transact request of the simple API, which writes records and commits offsets atomically. Pure.
+ * Validates and parses a Transact request of the gRPC {@code LogService}. Such a request writes records and commits
+ * offsets atomically. Pure.
  */
 final class TransactRequestValidator {
     private static final int ITEMS_MAX = 10_000;

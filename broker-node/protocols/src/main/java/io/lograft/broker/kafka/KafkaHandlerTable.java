@@ -69,8 +69,8 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Maps each API key of Kafka's protocol to its handler. A broker adds the handlers subject by subject, each with the
- * services that it uses, and gives the table to its {@link KafkaRequestDispatcher}. Not thread-safe.
+ * Maps each API key of Kafka's protocol to its handler. A broker adds the handlers in sets, such as writes or reads,
+ * each set with the services that it uses, and gives the table to its {@link KafkaRequestDispatcher}. Not thread-safe.
  */
 public final class KafkaHandlerTable {
     private final Map<ApiKeys, KafkaRequestHandler> handlers = new EnumMap<>(ApiKeys.class);

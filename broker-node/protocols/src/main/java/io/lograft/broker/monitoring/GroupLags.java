@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Computes the lag of consumer groups in each topic, for metrics. Groups at the same offset share one query. */
+/**
+ * Computes the lag of consumer groups in each topic, for metrics. If several groups have committed the same offset, the
+ * partition's leader is queried for it only once.
+ */
 public final class GroupLags {
     /** An offset in a partition. */
     public record OffsetInPartition(PartitionId partition, long offset) {}

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes changes of a broker's healing state, such as maintenance or retirement, as text for the cluster's event
- * log. Pure.
+ * Describes changes in a broker's status for automatic replica moves (healing), such as maintenance or retirement, as
+ * text for the cluster's event log. Pure.
  */
 final class HealingChangeDescriber {
     private HealingChangeDescriber() {}

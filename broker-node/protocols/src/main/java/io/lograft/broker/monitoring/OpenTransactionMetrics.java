@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Metrics about the open transactions in the partitions that this broker leads: their count, their age, and the records
- * that they hold back.
+ * that they hold back from {@code read_committed} consumers.
  *
  * @param open an entry for each partition of each open transaction
  */

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Adds up the traffic of this broker's replicas by topic. The sums outlive a replica that moves away: a counter that
- * falls reads as a restart, and its rate as a spike. Safe for use by several threads.
+ * Adds up the traffic of this broker's replicas by topic. A replica that moves away stays in the sums, because
+ * monitoring systems would take a decreasing counter for a restart, and show a spike in its rate. Thread-safe.
  */
 public final class TopicTraffic {
     private final PartitionRegistry partitions;

@@ -6,8 +6,9 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 
 /**
- * Finds the leaders that Kafka clients cannot reach, in a cluster that serves Kafka's protocol. A broker needs a Kafka
- * address of its own: clients that are given one address for two brokers reach only one of them. Pure.
+ * Finds the partition leaders that Kafka clients cannot reach because their broker has no Kafka address of its own. If
+ * two brokers advertise the same address, clients reach only one of them. The check applies only to clusters that serve
+ * Kafka's protocol. Pure.
  */
 public final class UnreachableLeaderFinder {
     private UnreachableLeaderFinder() {}

@@ -76,7 +76,7 @@ final class JsonBodies {
         }
     }
 
-    /** True if the bytes are exactly one JSON value. */
+    /** Returns true if the bytes are exactly one JSON value. */
     static boolean isValue(ByteString bytes) {
         try (JsonParser json = FACTORY.createParser(bytes.newInput())) {
             return json.nextToken() != null && json.skipChildren().nextToken() == null;

@@ -13,8 +13,9 @@ import java.io.IOException;
 import java.util.Base64;
 
 /**
- * Reads <code>{"records": […]}</code>, the body of version 2 of Confluent's proxy, with headers and times as an
- * addition. Mistakes are thrown as {@link RequestFailedException}. Pure.
+ * Parses the body of a REST produce request, <code>{"records": […]}</code>. The format is that of Confluent's REST
+ * Proxy v2, extended with record headers and timestamps. Throws {@link RequestFailedException} for an invalid body.
+ * Pure.
  */
 final class RestBatchBodyParser {
     private final ByteString body;

@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The parameters of one request. An unknown one is refused, because a misspelt {@code key} or {@code sequence} would
- * otherwise change what is written. Mistakes are thrown as {@link RequestFailedException}. For one thread.
+ * The parameters of one REST API request. An unknown parameter is rejected, because ignoring a misspelt {@code key} or
+ * {@code sequence} would change what is written. Invalid parameters cause a {@link RequestFailedException}. Not
+ * thread-safe.
  */
 final class RestParameters {
     private static final int VALUES_MAX = 1_000;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * Collects the records of one REST produce request. Limits their number and charges memory for each, because tiny
- * records take far more memory than their bytes. Not thread-safe.
+ * Collects the records of one REST produce request. Limits their number and counts each record against a memory limit,
+ * because tiny records take far more memory than their bytes. Not thread-safe.
  */
 final class RestProduceRecords {
     /** The limit on records and headers together. */

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * A request whose sender and route are known.
+ * A request to the REST API, with its authenticated caller and the parameters of its matched route.
  *
- * @param variables the parts of the path that the route leaves open, in their order
- * @param memory counts bytes of the heap until the response is made, or throws {@link RequestFailedException}
+ * @param variables the values of the route's path variables, in order
+ * @param memory reserves heap bytes until the response is built, or throws {@link RequestFailedException}
  */
 record RestRequestContext(
         WebRequest request,

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the records of a REST produce request through one PublishBatch stream, and builds the response.
+ * Writes the records of a REST produce request through one gRPC PublishBatch stream, and builds the response.
  *
- * @param producer the name of a named producer, or empty
- * @param firstSequence 0 without a producer
+ * @param producer the client-chosen producer name under which duplicates are detected, or empty
+ * @param firstSequence the sequence of the first record; 0 without a producer name
  */
 record RestWrites(String producer, long firstSequence) {
     /** The most that one message of the stream may have. */

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Deletes a partition's objects that no manifest will reference again: those that a commit has dropped, and those that
- * a sweep (a listing of the store) finds. It tracks a limited number of keys, and leaves the rest to the next sweep.
+ * Deletes a partition's objects in remote storage that its manifest, the list of its live objects, will never reference
+ * again. It learns of such objects when a newly committed manifest drops them, or by a sweep, which lists the store. It
+ * tracks a limited number of object keys, and leaves the rest to the next sweep.
  */
 final class RemoteGarbageCollector {
     static final int KEYS_MAX = 2 * ObjectStore.KEYS_MAX;

@@ -22,14 +22,16 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The tiered storage state machine of one partition's leader, for one leader epoch. It decides when to upload, expire
- * objects, and commit a new manifest pointer to the metadata. It has one effect in flight at a time, and starts one
- * only on a tick. Owned by: the loop of its shell.
+ * The tiered storage state machine of one partition's leader, for one leader epoch. It decides when to upload and
+ * expire objects. Such a change normally stores a new manifest (the list of the partition's objects), and then commits
+ * a pointer to that manifest to the cluster metadata. Dropping all objects needs only the commit.
+ * {@link RemoteUploadPhase} has the steps.
  *
- * <p>{@link RemoteUploadPhase} has the steps of a change.
+ * <p>A failed object upload is abandoned, and left to the {@link RemoteGarbageCollector}. Storing and committing a
+ * manifest are retried until the metadata shows the pointer, because a commit without a response may still take effect.
  *
- * <p>A failed upload is abandoned, and left to the {@link RemoteGarbageCollector}. A manifest and its commit are
- * retried until the metadata shows the pointer, because a commit without a response may still take effect.
+ * <p>The caller carries out the I/O actions. Only one is in flight at a time, and each starts on a tick. Owned by: the
+ * caller's event loop.
  */
 public final class RemoteLog {
     private static final long BACKOFF_MS_MAX = 15_000;
@@ -119,7 +121,7 @@ public final class RemoteLog {
         overdueOffset = Math.max(overdueOffset, belowOffset);
     }
 
-    /** For how long an upload has been due without being committed; 0 if none is due. */
+    /** Returns how long an upload has been due without being committed, or 0 if none is due. */
     public long overdueMs(long nowMs) {
         return dueSinceMs == Long.MAX_VALUE ? 0 : nowMs - dueSinceMs;
     }

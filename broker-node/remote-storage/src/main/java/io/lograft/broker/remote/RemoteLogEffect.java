@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An object store or metadata operation that a {@link RemoteLog} requests from its shell. One is in flight at a time,
- * and each results in one event.
+ * An object store or metadata operation that {@link RemoteLog}, the state machine of a partition's remote storage, asks
+ * its caller to perform. One operation is in flight at a time, and its result goes back to the state machine as one
+ * event.
  */
 public sealed interface RemoteLogEffect {
-    /** True if it reads the manifest or its pages, and nothing else. */
+    /** Returns true if this effect only reads the manifest or its pages. */
     default boolean readsManifest() {
         return this instanceof LoadManifest || this instanceof LoadPage || this instanceof ListKeys;
     }

@@ -8,8 +8,8 @@ import io.lograft.model.EpochStart;
 import java.util.List;
 
 /**
- * An input to the tiered storage state machine {@link RemoteLog}. Every event except {@link Tick} is the result of
- * its last effect.
+ * An input to the tiered storage state machine {@link RemoteLog}. Every event except {@link Tick} reports the result of
+ * the operation that the state machine requested last.
  */
 public sealed interface RemoteLogEvent {
     /**

@@ -58,7 +58,10 @@ final class RemoteManifestBuilder {
         return entries;
     }
 
-    /** True if compaction may have removed a tombstone at or above the offset whose key has a value in these objects. */
+    /**
+     * Returns true if compaction may have removed a tombstone at or above the offset, while the manifest's objects
+     * still hold a value for the tombstone's key.
+     */
     boolean mayMissTombstone(long offset, LeaderLogSnapshot log) {
         return isBackup && log.compaction().tombstonesGoneBelow() > Math.max(offset, tombstonesNeededFrom);
     }

@@ -4,18 +4,18 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.Optional;
 
 /**
- * The phase of a {@link RemoteLog} between starting an upload and committing the new manifest pointer.
+ * The phase of a partition's upload to remote storage, in {@link RemoteLog}. An upload builds objects, stores a new
+ * manifest that lists them, and commits a pointer to that manifest to the cluster metadata.
  *
  * <pre>
  * Idle ──▶ Building ──▶ Storing ──▶ Committing ──the metadata show the pointer──▶ Idle
  * </pre>
  *
- * <ul>
- *   <li>A new start offset or new settings need no upload, and go from Idle to Storing.
- *   <li>A partition that drops all its objects needs no store, and goes to Committing from any phase.
- *   <li>Building and Storing can be abandoned. Committing cannot, because the quorum may have the proposal.
- *   <li>Any other pointer in the metadata leads to Idle.
- * </ul>
+ * <p>A change of only the start offset or the settings uploads no records, so it goes from Idle to Storing. Dropping
+ * all of a partition's objects stores nothing, so it goes to Committing from any phase.
+ *
+ * <p>Building and Storing can be abandoned. Committing cannot, because the metadata quorum may already have received
+ * the new pointer. If any other pointer appears in the metadata, the phase returns to Idle.
  */
 sealed interface RemoteUploadPhase {
     /** Nothing is being changed. */
@@ -35,7 +35,7 @@ sealed interface RemoteUploadPhase {
     sealed interface Changing extends RemoteUploadPhase {
         RemoteLogRecord pointer();
 
-        /** Empty if the partition gives up its objects. */
+        /** Returns the action that stores the new manifest, or empty if the partition gives up its remote objects. */
         Optional<RemoteLogEffect.StoreManifest> manifest();
     }
 

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Evaluates a snapshot of a partition for tiered storage: whether an upload or a full rewrite is due, and where
- * retention puts the remote start offset.
+ * Decides from a snapshot of a partition's state what tiered storage should do: whether to upload new records or
+ * rewrite all remote objects, and how far retention advances the remote start offset.
  */
 record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
     private LeaderLogSnapshot log() {
@@ -37,7 +37,10 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
         return log().cleanup().compacts() && !isOnlyCopy;
     }
 
-    /** True if the partition is to give up its manifest. The local log must have taken over the start by then. */
+    /**
+     * Returns true if the partition should drop its manifest, the list of its objects in remote storage. That waits
+     * until the local log start has caught up with the remote start offset.
+     */
     boolean shouldDropManifest() {
         boolean isSpent = !extent().hasRecords() && (!copies() || extent().isBackup() != wantsBackup());
         return (tick.pointer().hasManifest() || extent().endOffset() > 0)
@@ -45,7 +48,10 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
                 && log().startOffset() >= Math.min(extent().startOffset(), log().highWatermark());
     }
 
-    /** True if committed records have waited long enough, or fill an object. */
+    /**
+     * Returns true if committed records should be uploaded now, because they have waited long enough or would fill an
+     * object.
+     */
     boolean isUploadDue() {
         long from = Math.max(extent().endOffset(), log().startOffset());
         return copies()
@@ -60,9 +66,9 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
     }
 
     /**
-     * True if the whole log is to be uploaded again, in place of these objects. That keeps a backup within twice the size
-     * of its compacted log, and removes the values whose tombstones it has missed. A restored backup is replaced as well,
-     * because the cluster that it comes from may delete its objects at any time.
+     * Returns true if the whole log should be uploaded again, replacing its current remote objects. That keeps the
+     * backup of a compacted log within twice the log's size, and removes values whose tombstones were never uploaded. A
+     * backup restored from another cluster is also replaced, because that cluster may delete the objects at any time.
      */
     boolean isRewriteDue(RemoteManifestBuilder present, boolean wouldAppend, String ownPrefix) {
         boolean isPossible = copies()

@@ -45,8 +45,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker's session with the controller: registers, sends heartbeats and commands, and receives metadata. It is the
- * shell of {@link BrokerSessionCore}. Methods may be called by any thread. State is owned by: metadata loop.
+ * A broker's session with the controller: registers, sends heartbeats and commands, and receives metadata. It performs
+ * the I/O for the state machine {@link BrokerSessionCore}. Methods may be called by any thread. State is owned by:
+ * metadata loop.
  */
 public final class BrokerSession implements ControllerLink, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The gRPC stream of a broker's session with the controller. It requests a fixed number of messages ahead, and one more
- * for each that has been handled.
+ * The gRPC stream of a broker's session with the controller. For flow control, the broker first requests a fixed number
+ * of messages, and then one more for each message that it has handled.
  *
  * <p>Owned by: metadata loop, which also runs the callbacks.
  */

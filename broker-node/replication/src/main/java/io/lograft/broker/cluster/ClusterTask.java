@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
  * Recurring work that one broker does for the whole cluster, such as backups. A {@link ClusterTaskRunner} calls all
  * methods on its event loop, so none may block.
  *
- * <p>Brokers learn of a new owner at different times. A task must therefore be safe if two brokers run it for a while.
+ * <p>When a task moves to another broker, the brokers learn of that at different times. A task must therefore be safe
+ * if two brokers run it for a while.
  */
 public interface ClusterTask {
 

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link ClusterTask}s while this broker is the cluster's {@linkplain ClusterImage#taskOwner task owner}. It owns
- * each task's election, timer, backoff and lag.
+ * Runs the background tasks that only one broker of the cluster should run ({@link ClusterTask}), while this broker is
+ * {@linkplain ClusterImage#taskOwner the chosen one}. It notifies each task when the broker gains or loses that role,
+ * schedules its runs with backoff, and measures how long its work has been unfinished.
  *
  * <p>Owned by: its event loop, except for {@link #start} and {@link #lagMs}, which any thread may call.
  */

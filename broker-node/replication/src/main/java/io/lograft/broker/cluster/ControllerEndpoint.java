@@ -9,7 +9,7 @@ import io.lograft.model.BrokerId;
  * A gRPC address at which a broker may find the controller.
  *
  * @param broker the broker that is expected at this address
- * @param host without brackets
+ * @param host the host name or IP address; an IPv6 address has no brackets
  */
 record ControllerEndpoint(BrokerId broker, String host, int port) {
     ControllerEndpoint {

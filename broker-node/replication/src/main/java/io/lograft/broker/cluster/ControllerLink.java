@@ -6,7 +6,10 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
 
-/** The part of the broker's session with the controller that the code for log directories uses. Thread-safe. */
+/**
+ * Lets the code that manages log directories read the cluster metadata, submit commands to the controller, and register
+ * the broker again. It is a narrow view of the broker's session with the controller. Thread-safe.
+ */
 public interface ControllerLink {
     ClusterImage image();
 

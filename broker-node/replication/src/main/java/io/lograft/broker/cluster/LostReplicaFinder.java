@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds a broker's lost replicas, which may lack records that they once had. Used at startup and later. Pure.
+ * Finds this broker's lost replicas: those that may lack records that they once had. Used at startup and later. Pure.
  *
- * <p>Only the log directory assigned in the metadata is searched for a replica. If that directory is unusable, the
- * replica is offline rather than lost, as long as some configured directory is missing.
+ * <p>A replica is searched for only in the log directory that the metadata assigns to it. If that directory is unusable
+ * and some configured directory is missing, the replica counts as offline rather than lost.
  *
- * <p>A missing log is not a loss if the broker had the same log directory before: a partition's directory is created
- * durably before its first append, so the replica never had a record. It is a loss if a known broker has a new log
- * directory.
+ * <p>A replica without a log counts as lost if the broker has registered before and the log directory is new. It does
+ * not count as lost in a log directory that the broker already had. A partition's directory is created durably before
+ * the first append, so such a replica never had a record.
  */
 public final class LostReplicaFinder {
 

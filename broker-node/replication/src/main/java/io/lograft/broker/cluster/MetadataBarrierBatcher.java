@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Combines concurrent metadata barriers into one call to the controller. A barrier waits until this broker has all
- * committed metadata. A caller joins only a call that has not started, because an earlier one may miss changes
- * committed before the caller's request.
+ * Combines concurrent metadata barriers (waits until this broker has all committed metadata) into one call to the
+ * controller. A caller joins only a call that has not started, because a call that is already in flight may miss
+ * changes committed before the caller's request.
  *
  * <p>Owned by: metadata loop; {@link #pass} may be called by any thread.
  */

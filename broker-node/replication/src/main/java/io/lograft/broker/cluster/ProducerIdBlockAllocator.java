@@ -12,8 +12,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Allocates producer ids from blocks that this broker reserves in the metadata quorum. Ids left in a block when the
- * process ends are never used. Thread-safe.
+ * Hands out producer ids on a broker, one at a time, from blocks that the broker reserves in the metadata quorum. Ids
+ * left in a block when the process ends are never used. Thread-safe.
  */
 public final class ProducerIdBlockAllocator {
     private static final int BLOCK_IDS = 1_000;

@@ -5,7 +5,10 @@ import io.lograft.broker.log.io.FileStore;
 import io.lograft.metadata.command.DirectoryId;
 import java.io.IOException;
 
-/** A configured log directory before it is opened: a path of the machine, or a simulated disk. Prints as its path. */
+/**
+ * A configured log directory before it is opened: either a file system path or a simulated disk. Its {@code toString}
+ * returns the path.
+ */
 public interface ConfiguredLogDirectory {
     FileStore open() throws IOException;
 

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Sends assignments of replicas to log directories to the controller, and tracks those that may still be applied. While
- * one is pending, no other directory may be requested for that replica: the late request would separate the replica
- * from its records. Owned by: metadata loop.
+ * Sends the controller this broker's choice of log directory for each replica, and tracks the requests that may still
+ * take effect. While one is pending, no other directory may be requested for that replica. Otherwise the older request
+ * could be applied last, and assign a directory that does not hold the replica's records. Owned by: metadata loop.
  */
 final class DirectoryAssignmentSender {
     /** How long a request with an unknown outcome stays pending. This is many times its timeout. */

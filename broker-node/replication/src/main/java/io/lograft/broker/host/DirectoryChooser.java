@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses log directories for new replicas with {@link DirectoryPlacementPolicy}, and submits the assignments to the
- * controller. Replicas that arrive together, such as those of one topic, share one measurement and one command. Owned
- * by: metadata loop.
+ * controller. For replicas that arrive together, such as those of one topic, the directories are measured only once,
+ * and one metadata command is sent. Owned by: metadata loop.
  */
 final class DirectoryChooser {
     private static final long RETRY_MS = 1_000;

@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * Chooses the log directory for a new replica: the one with the fewest expected bytes, then with the fewest replicas. A
- * replica that is still catching up counts with at least the broker's average replica size. Otherwise all replicas that
- * arrive together, as in a decommission, would go to one directory.
+ * replica that is still catching up is assumed to have at least the broker's average replica size. Otherwise all
+ * replicas that arrive together, as in a decommission, would go to one directory.
  */
 final class DirectoryPlacementPolicy {
     /**

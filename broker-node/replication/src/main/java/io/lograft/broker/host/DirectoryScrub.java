@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the scrub of one log directory, which verifies replicas in the background and repairs damage. As the shell of
- * {@link ScrubCore}, it executes one step at a time, pauses between steps, and stores the progress. Owned by: the
- * directory's scrub thread, except for the public methods.
+ * Scrubs one log directory: verifies its replicas in the background, and repairs damage. The state machine
+ * {@link ScrubCore} chooses the steps; this class executes them one at a time, pauses between them, and stores the
+ * progress. Owned by: the directory's scrub thread, except for the public methods.
  */
 public final class DirectoryScrub {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrub.class);

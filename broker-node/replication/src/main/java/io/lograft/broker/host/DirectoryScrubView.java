@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives the scrub its view of the replicas, from a running log directory and the newest metadata. */
+/**
+ * Gives the scrub (the background check of stored data for damage) the replicas of one log directory, and the live
+ * brokers that hold other copies according to the newest metadata.
+ */
 record DirectoryScrubView(ControllerLink controller, LogDirectoryRegistry.Host host) implements ScrubReplicaView {
     @Override
     public Stream<PartitionId> replicas() {

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Reports failed log directories to the controller before the broker requests unfencing, and retries until that is
- * accepted. Otherwise a directory that has not recorded the new broker epoch would be mistaken for an old copy at the
- * next startup.
+ * Reports failed log directories to the controller before the broker requests unfencing, and retries until the report
+ * is accepted. A failed directory cannot record the new broker epoch. Without the report, its outdated epoch would make
+ * it look like an old copy of the directory at the next startup.
  *
  * @param brokerEpoch supplies the epoch of the broker's last registration
  */

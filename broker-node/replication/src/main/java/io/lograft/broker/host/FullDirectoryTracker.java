@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Tracks which log directories are full. A directory stays full until it has had free space for some time, so that a
- * nearly full disk does not move leaderships back and forth. Owned by: metadata loop.
+ * Tracks which log directories are full. A directory still counts as full until it has had free space for some time, so
+ * that a nearly full disk does not move leaderships back and forth. Owned by: metadata loop.
  */
 final class FullDirectoryTracker {
     private final Supplier<Set<DirectoryId>> withoutRoom;

@@ -41,9 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the lifecycles of all replicas on this broker. It keeps one {@link ReplicaLifecycle} for each partition name,
- * executes the effects in the log directories, and feeds the outcomes back as events. Owned by: metadata loop, except
- * for methods marked "any thread".
+ * Runs the lifecycles of all replicas on this broker. It keeps one {@link ReplicaLifecycle} state machine for each
+ * partition name, performs the operations that each requests in the log directories, and feeds the outcomes back as
+ * events. Owned by: metadata loop, except for methods marked "any thread".
  */
 public final class HostedReplicas implements ReplicaAssignmentListener {
     private static final Logger LOG = LoggerFactory.getLogger(HostedReplicas.class);

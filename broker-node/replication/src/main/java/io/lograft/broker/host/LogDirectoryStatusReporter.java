@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Reports this broker's failed and full log directories to the controller whenever the metadata differs. It checks
- * several times a second, so a lost report is soon repeated.
+ * Reports this broker's failed and full log directories to the controller whenever the cluster metadata does not match
+ * their actual state. It checks several times a second, so a lost report is soon repeated.
  *
  * <p>Owned by: metadata loop.
  */

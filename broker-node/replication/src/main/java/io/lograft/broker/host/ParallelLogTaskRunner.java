@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one task, such as opening or closing, on many logs in parallel, and logs the progress about once a second. An
- * instance serves one round. Thread-safe.
+ * Runs one task, such as opening or closing, on many partition logs in parallel, and writes a progress message about
+ * once a second. Each instance is used once. Thread-safe.
  */
 final class ParallelLogTaskRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ParallelLogTaskRunner.class);

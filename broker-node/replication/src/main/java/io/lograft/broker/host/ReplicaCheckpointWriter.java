@@ -22,7 +22,10 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the checkpoints of a directory's running replicas. Owned by: storage thread. */
+/**
+ * Collects the offset checkpoints of the replicas that run in one log directory, and writes them to disk. Owned by:
+ * storage thread.
+ */
 final class ReplicaCheckpointWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheckpointWriter.class);
 

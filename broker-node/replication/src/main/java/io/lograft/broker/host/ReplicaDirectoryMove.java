@@ -31,15 +31,16 @@ import org.slf4j.LoggerFactory;
  * Moves one replica to another log directory of the same broker.
  *
  * <pre>
- * 1. copy in rounds while the replica runs          crash: the copy is deleted at the next startup
- * 2. stop the replica, copy the rest, and fsync     crash: likewise; the complete copy is redundant
- * 3. assign the new directory in the metadata       crash: the metadata decides; both logs are equal
+ * step                                              after a crash in this step
+ * 1. copy in rounds while the replica runs          the copy is deleted at the next startup
+ * 2. stop the replica, copy the rest, and fsync     the copy is redundant even if complete, and is deleted
+ * 3. assign the new directory in the metadata       both logs are equal; the one that the metadata names is used
  * 4. the copy becomes the replica, and the old log is deleted
  * </pre>
  *
  * <p>The replica is stopped from step 2 until the outcome of step 3 is known. If it continued in the old directory
- * while the metadata pointed to the new one, a crash would lose the records in between. If it is the leader, the
- * leadership moves in step 3.
+ * while the metadata pointed to the new one, a crash would lose the records in between. If the replica is the leader,
+ * the leadership moves in step 3.
  *
  * <p>Owned by: metadata loop; files are copied on the move thread.
  */

@@ -65,7 +65,10 @@ public final class ScrubService {
         return List.copyOf(scrubs.values());
     }
 
-    /** As {@link HostedReplicas.Repairs#offer}. */
+    /**
+     * Reports damage that a reader has found, so that the scrub can repair it. Returns false if the replica must not
+     * wait for a repair. See {@link HostedReplicas.Repairs#offer}.
+     */
     public boolean offer(DirectoryId directory, PartitionId id, long offset) {
         DirectoryScrub scrub = scrubs.get(directory);
         if (scrub == null || !scrub.isRunning() || !scrub.isAllowed()) {

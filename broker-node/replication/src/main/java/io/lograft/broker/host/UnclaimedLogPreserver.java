@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * After the metadata is restored from a backup, preserves local logs that it does not list, and damaged logs. A broker
- * normally deletes unlisted logs, but here one may be the only copy of a topic created since the backup.
+ * After the metadata is restored from a backup, preserves damaged logs and local logs that the restored metadata does
+ * not list. A broker normally deletes unlisted logs, but after a restore such a log may be the only copy of a topic
+ * created since the backup.
  */
 public final class UnclaimedLogPreserver {
     private static final Logger LOG = LoggerFactory.getLogger(UnclaimedLogPreserver.class);

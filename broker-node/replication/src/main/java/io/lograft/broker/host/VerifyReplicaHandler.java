@@ -16,8 +16,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Serves {@code VerifyReplica} requests for one log directory, from brokers that are repairing their replicas. Damage
- * found here does not make the local replica lost, because the peer's is damaged too; the local scrub deals with it.
+ * Serves {@code VerifyReplica} requests for one log directory. Another broker sends them to check this broker's copy of
+ * a partition while it repairs its own damaged copy. If the local copy is damaged too, it is not declared lost here,
+ * because the requester has no intact copy either. The local scrub (background verification) deals with that damage.
  * Thread-safe.
  */
 final class VerifyReplicaHandler {

@@ -6,7 +6,7 @@ import java.util.List;
  * The state of a transactional id, as shown to operators who list or describe transactions.
  *
  * @param startedAtMs the start of the transaction that is open or has pending markers; -1 if there is none
- * @param participants those of the open transaction, or else those whose marker is pending
+ * @param participants the participants of the open transaction, or else the participants whose marker is pending
  */
 public record TransactionalIdOverview(
         String transactionalId,

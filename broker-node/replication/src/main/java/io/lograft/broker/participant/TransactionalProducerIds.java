@@ -20,7 +20,10 @@ public final class TransactionalProducerIds {
         return 1L << FLAG_BIT | (long) shard << SHARD_SHIFT | uniqueId;
     }
 
-    /** False for the ids of idempotent and named producers, and for "no producer". */
+    /**
+     * Returns true if the id belongs to a transactional producer. Returns false for idempotent and named producers, and
+     * for the "no producer" id.
+     */
     public static boolean isTransactional(long producerId) {
         return producerId >>> FLAG_BIT == 1;
     }

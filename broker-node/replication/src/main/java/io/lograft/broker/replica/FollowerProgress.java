@@ -6,15 +6,17 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * The leader's view of one follower in the current leader epoch: its state, and what it has acknowledged.
- * {@link FollowerSendState} tracks what was sent to it, and {@link FollowerLagTracker} whether it keeps up.
+ * The leader's view of one follower in the current leader epoch: the follower's state, and what it has acknowledged.
+ * {@link FollowerSendState} tracks what was sent to the follower, and {@link FollowerLagTracker} whether it keeps up. A
+ * follower starts replication with a Follow request.
  *
  * <pre>
- * state         when                                                  then
- * DISCONNECTED  the leader accepts a Follow request                   TRUNCATING
- * TRUNCATING    the first acknowledgement arrives                     REPLICATING
- * any           the stream closes, the follower unfollows, is         DISCONNECTED
- *               refused, registers again, or sends a newer Follow
+ * state         when                                                     then
+ * DISCONNECTED  the leader accepts a Follow request                      TRUNCATING
+ * TRUNCATING    the first acknowledgement arrives                        REPLICATING
+ * any           the replication stream closes, or the follower           DISCONNECTED
+ *               unfollows, is refused, registers again, or sends
+ *               a newer Follow request
  * </pre>
  *
  * <p>Owned by: partition loop.

@@ -2,10 +2,10 @@ package io.lograft.broker.replica;
 
 /**
  * Limits how long a follower serves consumers without a message from its leader. An isolated follower learns neither of
- * new records nor that it has left the ISR, so its consumers would wait forever.
+ * new records nor that it has left the ISR, so without this limit its consumers would wait forever.
  *
- * <p>The lease runs only while there are consumers, because only then does the leader of an idle partition send
- * messages. Owned by: partition loop.
+ * <p>The time limit (the lease) applies only while there are consumers, because only then does the leader of an idle
+ * partition send messages. Owned by: partition loop.
  */
 final class FollowerReadLease {
     /** How many messages a leader sends at least in the time of one lease. */

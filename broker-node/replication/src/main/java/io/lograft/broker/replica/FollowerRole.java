@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A replica's logic as follower, across changes of leader and epoch: sends Follow, truncates, appends the pushed
- * batches, and acknowledges them. Owned by: partition loop.
+ * A replica's logic as follower, across changes of leader and epoch. Leaders push batches over a replication stream.
+ * The follower subscribes with a Follow request, truncates its log according to the Following response, appends the
+ * pushed batches, and acknowledges them. Owned by: partition loop.
  *
  * <pre>
  *   WAITING ──stream open: Follow──▶ ASKED ──Following: truncate──▶ ACTIVE
@@ -20,8 +21,8 @@ import java.util.Optional;
  *      │ (from every state)           └────refused──▶ PAUSED ◀────────┘ pushed from a wrong offset
  * </pre>
  *
- * <p>A replica outside the ISR first follows on the catch-up stream. Once it reaches the high watermark, it sends
- * Follow again on the in-sync stream.
+ * <p>A replica outside the ISR first follows on a separate stream for replicas that are catching up. Once it reaches
+ * the high watermark, it sends Follow again on the stream for in-sync replicas.
  */
 final class FollowerRole {
     private enum State {

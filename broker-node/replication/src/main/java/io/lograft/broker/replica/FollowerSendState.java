@@ -3,15 +3,15 @@ package io.lograft.broker.replica;
 import io.lograft.broker.invariant.Check;
 
 /**
- * Tracks what a leader has sent to one follower, and when it may send more.
+ * Tracks what a partition leader has sent to one follower, and when the leader may send more.
  *
  * <pre>
- * state    when                                            then
- * READY    the leader gives a message to its shell         SENDING
- * SENDING  the shell has sent it                           READY
- *          the stream is full, or the copy is throttled    BLOCKED
- * BLOCKED  the stream is writable again                    READY
- * any      a new session starts                            READY
+ * state    event                                                       next state
+ * READY    the leader submits a message for sending                    SENDING
+ * SENDING  the message has been sent                                   READY
+ * SENDING  the replication stream is full, or catch-up is throttled    BLOCKED
+ * BLOCKED  the replication stream is writable again                    READY
+ * any      a new replication session starts                            READY
  * </pre>
  *
  * <p>Owned by: partition loop.

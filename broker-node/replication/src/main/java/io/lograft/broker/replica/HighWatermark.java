@@ -2,7 +2,7 @@ package io.lograft.broker.replica;
 
 import java.util.List;
 
-/** The high watermark of one replica, in whatever role. Owned by: partition loop. */
+/** The high watermark of one replica, whether it is leader or follower. Owned by: partition loop. */
 final class HighWatermark {
     private long offset;
     private long published;

@@ -6,12 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides which followers leave and join the in-sync set, and proposes that to the controller.
- * Sets are bit masks over the replicas in assignment
- * order. Owned by: partition loop.
+ * Decides on a partition's leader which followers leave and join the ISR, and proposes the new ISR to the controller.
+ * Sets of replicas are bit masks in assignment order. Owned by: partition loop.
  *
- * <p>A proposal is over only when a higher partition epoch arrives: until then any of those sent under the present one
- * may have been accepted, so the members of all of them count for the high watermark.
+ * <p>Until a higher partition epoch arrives, the leader cannot know which of its proposals in the current epoch the
+ * controller has accepted. So the high watermark waits for the members of every proposed ISR.
  */
 final class IsrPolicy {
     private final ReplicaSettings settings;

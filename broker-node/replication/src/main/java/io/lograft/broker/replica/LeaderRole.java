@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * The replica as leader, for one leader epoch: replicates its log to the followers and moves the high watermark.
- * {@link LeaderWrites} takes the clients' batches, {@link LeaderTransactions} those of transactions, and {@link IsrPolicy} decides on the in-sync set. Owned by:
- * partition loop. See {@code docs/internals/replication.md}.
+ * {@link LeaderWrites} handles produced batches, {@link LeaderTransactions} handles transactional ones, and
+ * {@link IsrPolicy} decides on the in-sync set. Owned by: partition loop. See {@code docs/internals/replication.md}.
  */
 final class LeaderRole {
     private final ReplicaLog log;

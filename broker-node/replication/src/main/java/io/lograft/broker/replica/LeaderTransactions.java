@@ -18,19 +18,21 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Handles transactional batches and markers on a partition leader, for one leader epoch. Three rules keep transactions
- * atomic:
+ * Handles transactional batches and commit or abort markers on a partition leader, for one leader epoch. The
+ * coordinator numbers each producer's transactions, and each marker carries its transaction's number. Three rules keep
+ * transactions atomic:
  *
  * <ul>
- *   <li>A batch is appended only with an admission from the coordinator whose number is above the producer's last
- *       marker. Until then it is parked, with the batches behind it.
- *   <li>A marker is appended only if its number is above the producer's last. Others are duplicates.
- *   <li>The leader queries the coordinator about a transaction that stays open, and ends it if the coordinator does not
- *       hold it.
+ *   <li>A batch is appended only once the coordinator has confirmed a transaction with a higher number than the
+ *       producer's last marker (an admission). Until then the batch is parked: it waits, as do the batches behind it.
+ *   <li>A marker is appended only if its number is higher than that of the producer's last marker. Other markers are
+ *       duplicates.
+ *   <li>The leader queries the coordinator about a transaction that stays open, and ends the transaction if the
+ *       coordinator does not have it.
  * </ul>
  *
- * <p>An event appends at most one batch, because the log shows an append only after the event. So parked batches leave
- * one by one, each with a {@link ReplicaEvent.ParkedDue}. Owned by: partition loop. See
+ * <p>Each event of the replica's state machine appends at most one batch, because the log shows an append only after
+ * the event. So each parked batch is appended by its own {@link ReplicaEvent.ParkedDue}. Owned by: partition loop. See
  * {@code docs/internals/transactions.md}.
  */
 final class LeaderTransactions {

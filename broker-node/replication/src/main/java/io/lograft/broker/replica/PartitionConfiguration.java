@@ -93,7 +93,7 @@ public record PartitionConfiguration(
         return size;
     }
 
-    /** True where this process is to lead the partition. */
+    /** Returns true if the metadata names this broker, under its current registration, as the partition's leader. */
     public boolean isLeader() {
         return leader.isPresent() && leader.get().equals(self) && isCurrentIncarnation();
     }

@@ -460,17 +460,17 @@ public final class PartitionReplica {
         return leader == null ? Long.MAX_VALUE : leader.leastSentOffset();
     }
 
-    /** True while this replica leads. */
+    /** Returns true while this replica is the leader. */
     public boolean isLeader() {
         return leader != null;
     }
 
-    /** True while this replica follows a leader. */
+    /** Returns true while this replica follows a leader. */
     public boolean isFollower() {
         return follower != null;
     }
 
-    /** True while this replica follows, and consumers may read it up to its high watermark. */
+    /** Returns true while this replica is a follower that consumers may read up to its high watermark. */
     public boolean servesAsFollower() {
         return follower != null && follower.readers() != FollowerReadState.REFUSED;
     }

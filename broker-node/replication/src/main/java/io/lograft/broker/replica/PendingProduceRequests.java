@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * The acks=all produce requests that wait for a partition's high watermark, like Kafka's produce purgatory. They are
- * queued in offset order; duplicates have older offsets and are kept separately. Owned by: partition loop.
+ * queued in offset order. Retries of batches that are already in the log wait for older offsets, so they are kept
+ * separately. Owned by: partition loop.
  */
 final class PendingProduceRequests {
 

@@ -9,9 +9,10 @@ import io.lograft.model.FlushMode;
 import java.util.List;
 
 /**
- * An action that {@link PartitionReplica} requests from its shell. The effects of one event are executed in order. If
- * an effect on the log fails, the rest are dropped, and {@link ReplicaEvent.AppendFailed} or
- * {@link ReplicaEvent.StorageFailed} is delivered. Sending on a closed stream does nothing.
+ * An action, such as a log append or a message to another replica, that the {@link PartitionReplica} state machine asks
+ * its runtime to execute. The actions for one event are executed in order. If an action on the log fails, the rest are
+ * dropped, and the state machine receives {@link ReplicaEvent.AppendFailed} or {@link ReplicaEvent.StorageFailed}.
+ * Sending on a closed replication stream does nothing.
  */
 public sealed interface ReplicaEffect {
     /** Changes the log; only these effects can fail. */
@@ -44,8 +45,8 @@ public sealed interface ReplicaEffect {
     record TruncateTo(long offset) implements OnLog {}
 
     /**
-     * Empty the log durably, restart it at this offset, and load the leader's producer state. The new log start is
-     * recorded as after {@link AdvanceLogStart}.
+     * Requests that the log be emptied durably, restarted at this offset, and given the leader's producer state. The
+     * new log start must then be recorded on disk and reported, as for {@link AdvanceLogStart}.
      *
      * @param tombstonesGoneBelow the refilled log may lack tombstones below this offset; must be stored durably first
      */

@@ -12,8 +12,9 @@ import io.lograft.record.SentSequences;
 import java.util.List;
 
 /**
- * An input of {@link PartitionReplica}. The shell delivers events one at a time, and executes each one's effects in
- * order before the next. When no more are ready, it delivers {@link TurnEnded}.
+ * An input of {@link PartitionReplica}, the state machine of one replica. The runtime delivers one event at a time, and
+ * executes the resulting actions (effects) in order before the next event. When no more events are waiting, the runtime
+ * delivers {@link TurnEnded}.
  */
 public sealed interface ReplicaEvent {
 

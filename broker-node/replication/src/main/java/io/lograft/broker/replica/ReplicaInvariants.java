@@ -4,9 +4,10 @@ import io.lograft.broker.invariant.Check;
 import io.lograft.model.FlushMode;
 
 /**
- * Checks a replica's effects against the replication invariants before the shell executes them. The leader and follower
- * logic should already satisfy them. The check turns a bug, or an unexpected change of the log, into a stopped replica
- * instead of lost records. Each check compares a few numbers and allocates nothing. Owned by: partition loop.
+ * Checks the actions that a replica's state machine requests against the replication invariants, before the actions are
+ * executed. Correct leader and follower logic never violates an invariant. The check turns a bug, or an unexpected
+ * change of the log, into a stopped replica instead of lost records. Each check compares a few numbers and allocates
+ * nothing. Owned by: partition loop.
  */
 final class ReplicaInvariants {
     private final ReplicaLog log;

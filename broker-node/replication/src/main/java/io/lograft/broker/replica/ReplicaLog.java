@@ -10,8 +10,8 @@ import io.lograft.record.SentSequences;
 import java.util.List;
 
 /**
- * The read-only view that the replica state machine has of its log. The replica changes the log only through effects,
- * which the shell executes before the next event, so the view is always current.
+ * The read-only view that the replica state machine has of its log. The state machine only requests changes to the log,
+ * and its caller applies them before passing in the next event, so the view is always current.
  */
 public interface ReplicaLog {
 

@@ -6,7 +6,10 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
 
-/** This broker's current view of the cluster. Safe for use by several threads. */
+/**
+ * This broker's current view of the cluster: the newest metadata, the controller and the quorum's voters. Safe for use
+ * by several threads.
+ */
 public interface ClusterState {
 
     /** Returns the local broker's id. */

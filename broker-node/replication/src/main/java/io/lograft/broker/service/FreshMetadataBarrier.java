@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Waits until this broker has applied all metadata that was committed before the call. This is used to confirm
- * leadership. Replicas may apply the changes later, so a leader is confirmed only if its epoch equals
- * {@link PartitionLeaderLookup#leaderEpoch}. Thread-safe.
+ * leadership. A local replica may lag behind the broker's metadata, so after the wait its leadership is confirmed only
+ * if its leader epoch equals {@link PartitionLeaderLookup#leaderEpoch}. Thread-safe.
  */
 public interface FreshMetadataBarrier {
 

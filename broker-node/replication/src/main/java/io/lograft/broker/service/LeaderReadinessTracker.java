@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Tracks local replicas that have been elected leader but are still opening, and lets requests wait for them. Clients
- * may learn of a leader before its log is open, or even before its broker does, and not all clients retry. Thread-safe.
+ * Tracks local replicas that have been elected leader but are still opening, and lets requests wait for them instead of
+ * failing, because not all clients retry. A client may learn of a new leader before the leader's log is open, or even
+ * before that broker knows of the election. Thread-safe.
  */
 public final class LeaderReadinessTracker implements LeaderReadinessGate, PartitionRegistry.Watcher {
     /** A replica that takes longer may never open, so later requests do not wait for it in the same leader epoch. */

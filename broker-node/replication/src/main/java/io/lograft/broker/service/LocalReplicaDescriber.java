@@ -31,7 +31,7 @@ public final class LocalReplicaDescriber {
             ReplicaTrafficMeter traffic,
             OffsetGaps gaps) {}
 
-    /** What a partition has in remote storage, and where its local log starts. */
+    /** The end offset and size of a partition's data in remote storage, and the start offset of its local log. */
     public record Uploaded(long localStartOffset, long endOffset, long sizeBytes) {}
 
     /** Where a producer stands in a replica; see {@link ProducerStatus} for the fields. */

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Encodes a topic's link to its mirror source as read-only topic settings, and parses them. A mirror in another cluster
- * reads them to detect cycles and to fail back. Pure.
+ * Encodes a mirrored topic's source and mirroring state as read-only topic settings, and parses such settings. A mirror
+ * in another cluster reads the settings to detect mirroring cycles and to fail back. Pure.
  */
 public final class MirrorLinkSettings {
     private static final String NAME = "mirror.name";

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 
 /**
  * Validates one client's produced batches, and dispatches them to the partitions that this broker leads. Compressed
- * batches take longer, and are validated on a codec loop. The order is preserved: later batches wait behind one that is
- * being validated or waits for the schema registry.
+ * batches take longer to validate, so they go to a separate event loop for codec work. The order is preserved: later
+ * batches wait behind one that is being validated or waits for the schema registry.
  *
  * <p>{@link #accept} must be called by one thread at a time.
  */
@@ -54,7 +54,7 @@ public final class ProduceBatchDispatcher {
             PartitionLeaderLookup leaderLookup,
             EventLoopGroup codecs,
             Supplier<SchemaValidation> schemas) {
-        /** For a broker none of whose topics has schema validation. */
+        /** Creates the environment of a broker on which no topic has schema validation. */
         public Environment(PartitionRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
             this(partitions, leaderLookup, codecs, () -> {
                 throw new IllegalStateException("this broker has no schema registry");

@@ -1,13 +1,13 @@
 package io.lograft.broker.service;
 
 /**
- * The limits of produce streams.
+ * The size limits and timeouts that a broker applies to clients' produce streams.
  *
  * @param batchBytesMax greatest size of one batch ({@code message.max.bytes})
- * @param inFlightBytesMax how many bytes of one stream may wait for their answer before no more is read from it;
+ * @param inFlightBytesMax how many bytes of one stream may wait for their response before no more is read from it;
  *     fewer on a small heap
- * @param timeoutMsDefault for batches that name no time-out
- * @param timeoutMsMax a longer time-out is cut to this
+ * @param timeoutMsDefault the timeout of a batch that specifies none
+ * @param timeoutMsMax the upper limit of a batch's timeout
  */
 public record ProduceLimits(int batchBytesMax, long inFlightBytesMax, long timeoutMsDefault, long timeoutMsMax) {
     public ProduceLimits {

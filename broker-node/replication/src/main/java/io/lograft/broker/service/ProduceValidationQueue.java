@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Queues one client's produced batches for validation on its codec loop. It preserves their order, even while the first
- * waits for the schema registry.
+ * Queues one client's produced batches for validation on the event loop that decodes them (the codec loop). The batches
+ * stay in order, even while the first one waits for the schema registry.
  */
 final class ProduceValidationQueue {
     /** How current this broker's schemas are for a batch. */

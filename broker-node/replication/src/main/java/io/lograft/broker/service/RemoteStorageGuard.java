@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Refuses {@code remote.storage.enable=true} while a broker has no store. Under that broker a partition would keep all
- * its records on the disks, and could not read uploaded ones. Safe for use by several threads.
+ * Refuses to set {@code remote.storage.enable=true} on a topic while any broker has no remote storage configured. A
+ * partition led by such a broker would keep all its records on disk, and could not read uploaded records. Thread-safe.
  *
- * <p>The guard waits for other brokers, and a {@link TopicCommandBatch} cannot. So it stands between the batch and the
- * controller.
+ * <p>The check must wait for other brokers' responses, which a {@link TopicCommandBatch} cannot do. So this class
+ * intercepts the batch's commands on their way to the controller.
  *
- * @param brokersWithoutStore never fails
+ * @param brokersWithoutStore finds the brokers without remote storage; its future never fails
  */
 public record RemoteStorageGuard(
         CommandSubmitter controller, Supplier<CompletableFuture<List<BrokerId>>> brokersWithoutStore)

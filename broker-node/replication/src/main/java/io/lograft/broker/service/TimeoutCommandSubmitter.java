@@ -6,10 +6,16 @@ import io.lograft.model.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Submits metadata commands to the controller with a timeout given by the request. Thread-safe. */
+/**
+ * Submits metadata commands to the controller on behalf of a client's request, within that request's timeout.
+ * Thread-safe.
+ */
 public interface TimeoutCommandSubmitter {
 
-    /** As {@link CommandSubmitter#submit}, and completes within this time. */
+    /**
+     * Submits a metadata command to the controller like {@link CommandSubmitter#submit}. The future completes within
+     * {@code timeoutMs}.
+     */
     CompletableFuture<MetadataCommandReply> submit(MetadataCommand command, long timeoutMs);
 
     /** A submitter whose commands all complete within this time from now. */

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects the metadata commands of one request for many topics, and sends them to the controller together. No reply
- * completes until a method that ends the batch is called. Used by one thread, for one request.
+ * Collects the metadata commands of one request for many topics, and sends them to the controller together. The
+ * commands' futures complete only after a method such as {@link #send} ends the batch. Each instance serves one
+ * request, on one thread.
  */
 public final class TopicCommandBatch implements CommandSubmitter {
     /** The most partitions that one request may create, as in Kafka. Each costs the brokers files and memory. */

@@ -12,10 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Refuses to delete or purge a topic if any broker has {@code delete.topic.enable=false}. In Kafka the controller's value
- * counts, and here any voter may be the controller. Safe for use by several threads.
+ * Refuses to delete or purge a topic if any broker has {@code delete.topic.enable=false}. In Kafka only the
+ * controller's value counts. In Lograft the controller role moves between brokers, so every broker's value counts. Safe
+ * for use by several threads.
  *
- * @param isEnabledHere this broker's own value, which the metadata cannot hold before version 5
+ * @param isEnabledHere this broker's own value, which the metadata cannot hold before metadata version 5
  */
 public record TopicDeletionGuard(
         CommandSubmitter controller, Supplier<ClusterImage> image, BrokerId self, boolean isEnabledHere)

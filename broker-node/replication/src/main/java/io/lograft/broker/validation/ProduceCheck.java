@@ -51,7 +51,10 @@ public final class ProduceCheck {
         return rules.ban().isPresent() ? BatchVerdict.refused(rules.ban().get().fault()) : validator.checkSingle(batch);
     }
 
-    /** True where checking the records takes long enough to keep others waiting: it decompresses, compresses or needs parsed schemas. */
+    /**
+     * Returns true if checking the batch is slow enough to delay other requests, because it needs decompression,
+     * compression or parsed schemas.
+     */
     public boolean isCostly(BatchHeader header) {
         return header.codecBits() != Compression.NONE.bits()
                 || changesCodec(header)

@@ -8,8 +8,8 @@ import java.util.Map;
 
 /**
  * Detects when the idempotent producer on one connection rewinds its sequence to retry a partition's batches. A
- * producer retries from its oldest unacknowledged batch, so a leader that does not know the producer can start there
- * without reordering. Pure.
+ * producer retries from its oldest unacknowledged batch, so no earlier batch is outstanding. A leader that has no state
+ * for the producer can therefore accept that batch as the first, without reordering records. Pure.
  */
 public final class ProducerRetryDetector {
     /** Bounds the entries, which accumulate for deleted partitions. Clearing them costs a producer one more retry. */

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A topic's rules for the schemas of its records.
+ * A topic's settings for validating produced keys and values against the schema registry.
  *
- * @param isEnforced false if records that break them are only counted
+ * @param isEnforced false if records that fail validation are only counted, and not rejected
  */
 public record SchemaRules(Part key, Part value, boolean isEnforced) {
     public static final SchemaRules NONE = of(Map.of());
@@ -65,7 +65,7 @@ public record SchemaRules(Part key, Part value, boolean isEnforced) {
         return key.depth != Depth.NONE || value.depth != Depth.NONE;
     }
 
-    /** True if a check may take long enough to keep other clients waiting. */
+    /** Returns whether validating records against these rules may take long enough to keep other clients waiting. */
     boolean isCostly() {
         return key.needsParsedSchemas() || value.needsParsedSchemas();
     }

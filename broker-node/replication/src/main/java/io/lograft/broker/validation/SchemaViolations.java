@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * The records of a batch that break its topic's {@link SchemaRules}.
  *
- * @param named the first {@link RecordFault#NAMED_MAX} of them
- * @param mayBeOutdated one of them may pass once this broker has read the registry's newest changes
+ * @param named the first {@link RecordFault#NAMED_MAX} violations
+ * @param mayBeOutdated true if one of the records may pass once this broker has read the registry's newest changes
  */
 public record SchemaViolations(List<RecordFault> named, int count, boolean mayBeOutdated) {
     public static final SchemaViolations NONE = new SchemaViolations(List.of(), 0, false);

@@ -6,7 +6,8 @@ import io.lograft.record.BatchFault;
 /**
  * The reason why a topic is read-only for clients.
  *
- * @param isMirrored true if a mirror determines every offset, so that not even a transaction marker may be appended
+ * @param isMirrored true if the topic is mirrored from another cluster and must keep that cluster's offsets, so that
+ *     not even a transaction marker may be appended
  */
 public record TopicWriteBan(String reason, boolean isMirrored) {
 

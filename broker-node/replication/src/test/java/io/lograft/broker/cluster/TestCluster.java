@@ -211,7 +211,7 @@ final class TestCluster implements AutoCloseable {
         final EventLoop loop;
         private final Server server;
         private final PeerChannels peers;
-        /** The same for each life of the broker. */
+        /** The id of the broker's directory, which does not change across restarts. */
         final DirectoryId directory;
 
         final ControllerNode node;

@@ -278,7 +278,7 @@ public final class FuzzedBroker implements AutoCloseable {
         return followers;
     }
 
-    /** The same for whoever spreads work over several. */
+    /** Returns the broker's single event loop as a group, for components that spread work over several loops. */
     public EventLoopGroup loops() {
         return loop.group();
     }

@@ -239,7 +239,7 @@ final class DiskTroubleTest {
         return new PartitionId(TOPIC, partition);
     }
 
-    /** The same replica after this broker has been elected its leader. */
+    /** Returns the replica's spec for the next leader epoch, with this broker as the leader. */
     static ReplicaSpec inNextEpoch(ReplicaSpec spec) {
         PartitionConfiguration old = spec.configuration();
         PartitionConfiguration next = new PartitionConfiguration(

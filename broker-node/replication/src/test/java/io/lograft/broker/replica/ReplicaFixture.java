@@ -93,7 +93,7 @@ final class ReplicaFixture {
                 epoch);
     }
 
-    /** The same with another minimum, and one broker fenced. */
+    /** Returns a copy of the configuration with this broker fenced, and with the given minimum ISR size. */
     static PartitionConfiguration away(int broker, PartitionConfiguration c, int minimum) {
         return new PartitionConfiguration(
                 c.self(),
@@ -259,7 +259,7 @@ final class ReplicaFixture {
                 0));
     }
 
-    /** The same from a follower that has recorded another log start. */
+    /** Delivers an acknowledgement from a follower that has recorded the given log start offset. */
     void ackStart(int follower, long number, long logEnd, long recordedLogStart) {
         turn(new ReplicaEvent.FollowerAcked(
                 broker(follower),

@@ -87,7 +87,7 @@ public record SimBatch(BatchHeader header, String payload) {
         return header.isTransactional() && !header.isControl() && header.recordCount() > 0;
     }
 
-    /** The same batch with its place in the log. */
+    /** Returns a copy of this batch with the given base offset and leader epoch. */
     SimBatch placedAt(long baseOffset, int leaderEpoch) {
         BatchHeader h = header;
         return new SimBatch(

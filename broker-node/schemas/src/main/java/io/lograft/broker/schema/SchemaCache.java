@@ -14,11 +14,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * The record decoder's LRU cache of schemas, which also limits requests to the registry.
+ * An LRU cache of the schemas that are needed to decode records. It also limits requests to the schema registry.
  *
- * <p>Each registry context has its own ids, so the key is id and subject. A schema never changes, so it does not
- * expire. Failures are cached briefly. Thread-safe: one thread fetches at a time, while others are served from the
- * cache.
+ * <p>Each registry context (namespace) has its own schema ids, so the cache key is id and subject. A schema never
+ * changes, so it does not expire. Failures are cached briefly. Thread-safe: one thread fetches at a time, while others
+ * are served from the cache.
  *
  * <p>Guava's cache limits either the count or the size of its entries, and this one needs both limits.
  */

@@ -21,7 +21,9 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Fetches one schema with all that it refers to, and parses it. Used once, by one thread. */
+/**
+ * Fetches one schema and all schemas that it references, and parses it. Each instance loads one schema, on one thread.
+ */
 final class SchemaLoader {
     private static final Duration TIME_MAX = Duration.ofSeconds(15);
 

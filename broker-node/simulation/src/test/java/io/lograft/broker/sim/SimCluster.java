@@ -184,7 +184,10 @@ public final class SimCluster {
         return run(this::sufferFaults);
     }
 
-    /** The same with a test's own faults, which begin once the clients do. */
+    /**
+     * Runs the simulation to its end with the test's own faults, which begin once the clients have started. Throws
+     * {@link SimulationFailure} if a check fails.
+     */
     public SimReport run(Runnable faults) {
         return TracedLog.during(world, () -> runThrough(faults));
     }

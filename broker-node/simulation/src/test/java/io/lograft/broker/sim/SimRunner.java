@@ -106,7 +106,7 @@ final class SimRunner {
         }
     }
 
-    /** The same run again with its last events. */
+    /** Repeats a failed run with the same seed, and returns an error that shows the run's last events. */
     private static AssertionError replayed(SimWorkload workload, long seed, Mutation mutation, RuntimeException first) {
         SimCluster again = new SimCluster(seed, workload, mutation, true);
         String second = "nothing: the run is not deterministic";

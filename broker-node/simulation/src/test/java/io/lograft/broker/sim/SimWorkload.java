@@ -8,7 +8,7 @@ public enum SimWorkload {
     COMPACTED,
     /** Transactions of both flows with records and offsets, beside the records of other producers. */
     TRANSACTIONS,
-    /** The same in a compacted topic. The coordinators' topics are compacted too. */
+    /** The {@link #TRANSACTIONS} workload in a compacted topic. The coordinators' topics are compacted too. */
     COMPACTED_TRANSACTIONS,
     /** As {@link #PLAIN}, with consumers that also read from followers. */
     FOLLOWER_READS,
@@ -16,7 +16,7 @@ public enum SimWorkload {
     FOLLOWER_TRANSACTIONS,
     /** Records with keys and delays, for the workers of a queue. */
     QUEUES,
-    /** The same in a compacted topic. The queue's state is compacted too. */
+    /** The {@link #QUEUES} workload in a compacted topic. The queue's state is compacted too. */
     COMPACTED_QUEUES,
     /** As {@link #PLAIN}, in a topic that keeps its older records in remote storage. */
     TIERED,

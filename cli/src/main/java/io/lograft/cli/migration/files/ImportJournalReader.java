@@ -45,7 +45,10 @@ final class ImportJournalReader implements Closeable {
         return new JournalSegmentOverlay(runs);
     }
 
-    /** False if a journal or a segment that the marks name is missing, or if damage may have taken their entries. */
+    /**
+     * Returns false if a write-ahead journal or a segment that the marker files refer to is missing, or if damage may
+     * have destroyed their journal entries.
+     */
     boolean areIntactFor(List<JournaledSegmentMark> marks, List<Path> segments) throws IOException {
         for (JournaledSegmentMark mark : marks) {
             if (open(mark.journal())

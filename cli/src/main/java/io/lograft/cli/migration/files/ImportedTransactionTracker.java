@@ -9,9 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tracks which transactional batches of an imported log were aborted. A marker follows its batches, so the whole log
- * must be scanned before the first lookup. A transaction without a marker counts as aborted, as a restarted Kafka would
- * time it out.
+ * Tracks which transactional batches of a log imported from Kafka were aborted. A transaction's commit or abort marker
+ * comes after its batches, so the whole log must be scanned before the first lookup. Unless its commit was already
+ * decided, a transaction without a marker counts as aborted, as a restarted Kafka would time it out.
  */
 public final class ImportedTransactionTracker {
     private final Map<Long, Open> open = new HashMap<>();
@@ -69,7 +69,7 @@ public final class ImportedTransactionTracker {
         return abortedRecordCount;
     }
 
-    /** True for a batch of a transaction that was not committed. */
+    /** Returns true if this producer's batch at this offset belongs to a transaction that was not committed. */
     public boolean isAborted(long producerId, long offset) {
         for (Range range : aborted.getOrDefault(producerId, List.of())) {
             if (range.first() <= offset && offset < range.end()) {

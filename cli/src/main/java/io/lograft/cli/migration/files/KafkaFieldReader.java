@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Reads the fields of Kafka's messages, as its protocol guide has them: numbers big-endian, strings with their size
- * before them. Throws BufferUnderflowException at the end.
+ * Reads the fields of Kafka's messages, as Kafka's protocol guide defines them: numbers big-endian, strings with their
+ * size before them. Throws BufferUnderflowException if the input ends too early.
  */
 final class KafkaFieldReader {
     private static final int UUID_BYTES = 16;

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Describes the files of one partition replica in a log directory that is being imported.
+ * Describes the files of one partition replica in a log directory that {@code kafka import} reads.
  *
  * @param topicId as Kafka writes it; empty for a version without topic ids
  * @param segments the {@code .log} files, in offset order
  * @param logStart the log start offset; the first segment may begin below it, or above it with tiered storage
  * @param lastEpoch the last leader epoch, or -1 if unknown
- * @param isOfLograft whether Lograft wrote the files, which then do not show if remote storage has records below
- *     {@code logStart}
- * @param overlays one for each segment, readable while the log directory is open
+ * @param isOfLograft whether Lograft rather than Kafka wrote the files. Lograft's files do not reveal whether remote
+ *     storage has records below {@code logStart}
+ * @param overlays for each segment, its data in Lograft's write-ahead journal; readable while the log directory is open
  * @param lacksJournal whether a Lograft broker did not stop cleanly, and its journal is missing or damaged
  */
 public record KafkaReplicaFiles(

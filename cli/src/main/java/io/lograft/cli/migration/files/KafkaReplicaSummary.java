@@ -9,10 +9,11 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * The end offset, record count and transaction outcomes of a replica to import, from a scan of its batch headers.
+ * The end offset, record count and transaction outcomes of a replica that {@code kafka import} reads, from a scan of
+ * its batch headers.
  *
- * @param lastEpoch the last leader epoch. Only the batches may have it, if the replica lacks its epoch file or relies
- *     on a journal
+ * @param lastEpoch the last leader epoch. It may be known only from the batches, if the replica lacks its epoch file or
+ *     has records in Lograft's write-ahead journal
  * @param endOffset the log end offset
  * @param recordCount without control, aborted and deleted records; a compressed v0 or v1 set counts as one
  * @param damage the first damage, after which the scan continued at the next segment; null if all headers are intact

@@ -79,7 +79,7 @@ final class KafkaSegmentScanner implements AutoCloseable {
         return length >= BatchHeader.SIZE_BYTES && at.load(BatchHeader.SIZE_BYTES);
     }
 
-    /** True for messages of formats 0 and 1. */
+    /** Returns true if the current entry has Kafka's message format 0 or 1. */
     boolean isOldFormat() {
         return walker.magic() < BatchHeader.MAGIC;
     }

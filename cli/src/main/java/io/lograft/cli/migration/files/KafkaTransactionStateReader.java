@@ -65,7 +65,7 @@ public final class KafkaTransactionStateReader {
                 .collect(Collectors.toSet());
     }
 
-    /** True if Kafka had decided to abort the producer's open transaction. */
+    /** Returns whether Kafka had decided to abort the producer's open transaction. */
     public boolean isAborting(long producerId) {
         LastState last = byProducer.get(producerId);
         return last != null && last.state() == PREPARE_ABORT;

@@ -3,8 +3,9 @@ package io.lograft.client.core.fetch;
 import java.util.function.LongSupplier;
 
 /**
- * Flow control for a consumer's fetches from one broker. Granted credit plus the bytes buffered for the application
- * stay within a budget, even across reconnects. Owned by: client loop.
+ * Flow control for a consumer's fetches from one broker. The consumer grants credit: the number of bytes that the
+ * broker may send. Outstanding credit plus the bytes buffered for the application stay within a budget, even across
+ * reconnects. Owned by: client loop.
  */
 public final class FetchCredit {
     private final LongSupplier budget;

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * The consumer's fetch state machine for one partition, which chooses the offset and the broker. After any failure it
- * resumes after the last batch received, under a new assignment number. Data with an older number is dropped, so there
- * are no duplicates or gaps.
+ * resumes after the last batch received, and tags its request to the broker with a new assignment number. Data that
+ * arrives with an older number is dropped, so there are no duplicates or gaps. The states are:
  *
  * <pre>
  * IDLE       not positioned yet, paused, or the application must handle an error

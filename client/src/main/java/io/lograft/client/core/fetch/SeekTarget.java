@@ -3,7 +3,7 @@ package io.lograft.client.core.fetch;
 /**
  * A consumer's seek target that the leader must resolve to an offset: the log's start, its end, or a timestamp.
  *
- * @param end the target unless a record is found by timestamp
+ * @param end the log's start or end, which is the target unless a record is found by timestamp
  * @param sinceMs selects the first record written since this time, if there is one; {@link #NEVER} for no search by
  *     time
  */

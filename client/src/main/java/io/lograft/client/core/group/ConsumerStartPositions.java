@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Chooses where a consumer that resets to the latest offset starts in a partition without a committed offset. "Latest"
- * refers to when it began reading the topic, not to when the partition was assigned.
+ * Chooses where a consumer with the offset reset policy "latest" starts in a partition without a committed offset.
+ * "Latest" refers to the time when the consumer began reading the topic, not to when the partition was assigned.
  *
- * <p>A partition that was added since then is read from its start, because no member can have read it. So is one added
- * after the group's oldest commit in the topic. Any other partition of a topic with commits is read from the time of
- * the oldest commit.
+ * <p>A partition is read from its start if it was added after that time, or after the group's oldest commit in the
+ * topic, because no member can have read it. Otherwise, if the group has commits in the topic, the partition is read
+ * from the time of the oldest commit.
  *
  * <p>Owned by: client loop, or the consumer's thread.
  */

@@ -1,6 +1,9 @@
 package io.lograft.client.core.group;
 
-/** Wakes a group member's core at its earliest deadline, without a timer for each event. Owned by: client loop. */
+/**
+ * Wakes the SDK's state machine for a consumer group member at its earliest deadline, so that not every event needs a
+ * timer of its own. Owned by: client loop.
+ */
 final class DeadlineTimer {
     private final GroupMemberPort port;
     private final Runnable tick;

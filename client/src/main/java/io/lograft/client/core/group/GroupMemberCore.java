@@ -18,10 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The pure core of a consumer's group membership. It connects the {@link GroupMemberStateMachine} state machine with
- * offset commits and with the application's assignment changes. A partition reaches the application once its name and
- * committed offset are known. It returns to the group only once its start offset is committed. The SDK and the
- * simulator run this class, each with its own port.
+ * The I/O-free logic of an SDK consumer's group membership. It connects {@link GroupMemberStateMachine} with offset
+ * commits and with the application's assignment changes. An assigned partition is passed to the application once its
+ * topic name and committed offset are known. A revoked partition is given back to the group only once the offset at
+ * which reading started is committed. The SDK and the simulator both run this class, and supply the I/O through
+ * {@link GroupMemberPort}.
  *
  * <p>Owned by: client loop.
  */

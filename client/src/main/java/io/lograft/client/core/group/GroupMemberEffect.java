@@ -5,9 +5,10 @@ import io.lograft.model.PartitionId;
 import java.util.Set;
 
 /**
- * The actions that a consumer's {@link GroupMemberStateMachine} returns, to be carried out in order. An
- * <em>incarnation</em> lasts from a join until all partitions are lost. Its number identifies late events from an
- * earlier one.
+ * An action that a consumer's {@link GroupMemberStateMachine} returns. The caller carries out the actions in order.
+ *
+ * <p>An <em>incarnation</em> is one period of group membership, from a join until the consumer loses all its
+ * partitions. Incarnations are numbered, so that late events from an earlier membership can be recognized.
  */
 public sealed interface GroupMemberEffect {
 

@@ -11,9 +11,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The interface from a consumer's {@link GroupMemberCore} to its event loop, coordinator and application, real or
- * simulated. Each coordinator call completes exactly once, in a later task of the loop, with either a response or a
- * failure; the other is null.
+ * The interface through which {@link GroupMemberCore}, a consumer's group membership logic, reaches its event loop, the
+ * group coordinator and the application, real or simulated. Each coordinator call completes exactly once, in a later
+ * task of the loop. Exactly one of the call's response and failure is non-null.
  */
 public interface GroupMemberPort {
     /** The identity under which offsets are committed. */

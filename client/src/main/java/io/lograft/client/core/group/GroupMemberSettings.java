@@ -6,14 +6,14 @@ import java.util.List;
 /**
  * The group settings of an SDK consumer: its ids, assignors and timeouts.
  *
- * @param groupId the group
- * @param instanceId empty: a dynamic member
- * @param clientId a name for people
- * @param assignor how the coordinator assigns; empty: the broker's choice
- * @param assignors how members assign, by the classic protocol; empty: the coordinator does
- * @param sessionTimeoutMs 0: the broker's default
- * @param rebalanceTimeoutMs 0: the broker's default
- * @param maxPollIntervalMs a member whose application does not poll for this long leaves
+ * @param groupId the id of the consumer group
+ * @param instanceId the id of a static member; empty for a dynamic member
+ * @param clientId a human-readable name of the client
+ * @param assignor the server-side assignor; empty to let the broker choose
+ * @param assignors the client-side assignors for the classic protocol; empty if the coordinator assigns
+ * @param sessionTimeoutMs the session timeout; 0 for the broker's default
+ * @param rebalanceTimeoutMs the rebalance timeout; 0 for the broker's default
+ * @param maxPollIntervalMs the member leaves the group if its application does not poll for this long
  */
 public record GroupMemberSettings(
         String groupId,
@@ -32,7 +32,7 @@ public record GroupMemberSettings(
         assignors = List.copyOf(assignors);
     }
 
-    /** True where the members assign. */
+    /** Returns true if the consumer uses the classic group protocol, in which a member computes the assignment. */
     public boolean isClassic() {
         return !assignors.isEmpty();
     }

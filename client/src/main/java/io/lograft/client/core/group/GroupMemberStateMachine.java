@@ -3,8 +3,8 @@ package io.lograft.client.core.group;
 import java.util.List;
 
 /**
- * The client-side state machine of a consumer group protocol. There is one implementation for each of the two
- * protocols.
+ * The client-side state machine of a consumer group protocol. There is one implementation for the classic protocol, and
+ * one for the consumer protocol (KIP-848).
  */
 public interface GroupMemberStateMachine {
     /** The epoch of a consumer that is not a member. */
@@ -17,7 +17,8 @@ public interface GroupMemberStateMachine {
     int memberEpoch();
 
     /**
-     * True where it has left because the application did not poll, so that {@link GroupMemberEvent.PollsAgain} is due.
+     * Returns whether the member has left its group because the application did not poll. The next poll must then be
+     * reported with {@link GroupMemberEvent.PollsAgain}.
      */
     boolean isStale();
 

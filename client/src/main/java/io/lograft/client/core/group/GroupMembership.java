@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The SDK consumer's state machine for the group protocol in which the coordinator assigns, as in KIP-848. Each
- * heartbeat carries the member's whole state, and the coordinator delays the response until something changes. The
- * member reports revoked partitions as owned until the application has stopped reading them, and keeps reading the
- * others.
+ * The SDK consumer's state machine for the group protocol in which the coordinator assigns partitions, as in KIP-848.
+ * Each heartbeat carries the member's whole state, and the coordinator delays the response until something changes. The
+ * member reports revoked partitions as owned until the application has stopped reading them, and keeps reading its
+ * other partitions. The states are:
  *
  * <pre>
  * OUT       not subscribed, or failed
  * JOINING   no answer yet to a heartbeat with epoch 0
- * STABLE    reads what the coordinator answered last
- * REVOKING  the application has not given up yet what the coordinator asked for
+ * STABLE    reads the partitions of its latest assignment
+ * REVOKING  the application has not released the revoked partitions yet
  * LEAVING   no answer yet to a heartbeat that leaves
  * STALE     out of the group because the application did not poll; joins when it does
  * </pre>

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Sends one consumer's offset commits to the coordinator, by carrying out the effects of its {@link OffsetCommitQueue}.
+ * Sends one consumer's offset commits to the group coordinator, as the consumer's {@link OffsetCommitQueue} directs.
  * Owned by: client loop.
  */
 final class OffsetCommitSender {

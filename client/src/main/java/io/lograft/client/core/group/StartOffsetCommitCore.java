@@ -14,8 +14,8 @@ import java.util.Set;
 
 /**
  * Decides when a consumer commits its start offset in a partition that has no committed offset, even if auto-commit is
- * off. Otherwise the next owner of an idle partition would seek to the end again, and skip the records written in
- * between.
+ * off. Without that commit, the next owner of an idle partition would seek to the end again, and skip the records
+ * written in between.
  *
  * <p>Owned by: client loop.
  */

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Commits a group's start offsets in partitions without a committed offset, by carrying out the effects of
- * {@link StartOffsetCommitCore}. Owned by: client loop.
+ * Commits the offset at which an SDK consumer starts reading a partition, if its group has no committed offset there
+ * yet. {@link StartOffsetCommitCore} makes the decisions, and this class executes them. Owned by: client loop.
  */
 final class StartOffsetCommitter {
     private static final long COMMIT_MS = 15_000;

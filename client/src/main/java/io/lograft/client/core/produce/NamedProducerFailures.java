@@ -7,10 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks the partitions and topics in which a named producer must stop writing after a failure. Leaders treat every
- * sequence below the newest as written, so no record may follow a failed one that might be resent. The whole topic
- * stops if the record failed before it had a partition. Only an error in the record itself, such as its size, lets
- * later records continue; its sequence is then used up.
+ * Tracks the partitions and topics in which a named producer must stop writing after a failure. Such a producer has a
+ * name chosen by the application, and avoids duplicates across its own restarts.
+ *
+ * <p>Leaders treat every sequence below the newest as written. So no record may follow a failed one, or a resend of the
+ * failed record would be dropped as a duplicate. The whole topic stops if the record failed before it had a partition.
+ * Only an error in the record itself, such as its size, lets later records continue; its sequence is then used up.
  *
  * <p>Keyed by topic name, so that a stop outlasts the recreation of the topic. Pure; owned by the thread that sends.
  */

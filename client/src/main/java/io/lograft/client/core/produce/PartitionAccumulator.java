@@ -111,7 +111,7 @@ public final class PartitionAccumulator implements ProducerBatchSource {
         grantedBytes += bytes;
     }
 
-    /** True if a batch is open and a record of at most this size fits into it. */
+    /** Returns true if a batch is open and a record of at most this size fits into it. */
     public boolean hasRoom(int recordBytesMax) {
         return !builder.isEmpty() && fits(recordBytesMax);
     }

@@ -14,21 +14,21 @@ import java.util.List;
  *
  * <p>Either all unacknowledged batches are outstanding at the leader, or none is. After any error all are resent, in
  * order and with the same sequences, so an idempotent producer keeps its order and creates no duplicates. A batch that
- * fails permanently would leave a sequence gap, so later batches continue under a new producer identity. A batch that
- * may have been written is <em>uncertain</em>, and is never sent under another identity. If it fails, so do all batches
- * sent after it.
+ * fails permanently would leave a sequence gap, so later batches continue under a new producer identity (id and epoch).
+ * A batch that may have been written is <em>uncertain</em>, and is never sent under another identity. If it fails, so
+ * do all batches sent after it.
  *
- * <p>A transaction has one identity. A failed batch fails all others of the partition, until the next transaction
- * supplies its identity.
+ * <p>A transaction has one identity. A failed batch fails all other batches of the partition, until the next
+ * transaction supplies its identity.
  *
  * <p>A batch that is rejected as too large is split into two halves, which keep its sequences.
  *
- * <p>A named producer's batches carry their own identity and sequences. Full batches are pipelined while the leader
- * accepts them as new; otherwise one is in flight at a time. The leader rejects a batch that is partly in its log, is
- * too large, or has an invalid record. That batch is halved until each part is new, a duplicate, or a single record. If
- * a batch fails for another reason, the application may resend it, so the sender stops (see
- * {@link NamedProducerFailures}). A batch with sequence gaps is split into parts without gaps, until a leader reports
- * that all brokers support gaps.
+ * <p>A named producer deduplicates across restarts under a name that the application chose, and its batches carry their
+ * own identity and sequences. Full batches are pipelined while the leader accepts them as new; otherwise one is in
+ * flight at a time. The leader rejects a batch that is partly in its log, is too large, or has an invalid record. That
+ * batch is halved until each part is new, a duplicate, or a single record. If a batch fails for another reason, the
+ * application may resend it, so the sender stops (see {@link NamedProducerFailures}). A batch with sequence gaps is
+ * split into parts without gaps, until a leader reports that all brokers support gaps.
  *
  * <p>A batch is sent when nothing is in flight, when it is full, or after the linger time. So batches grow while the
  * brokers are busy. With a minimum linger they also wait when nothing is in flight, as long as the buffer has room.

@@ -2,7 +2,7 @@ package io.lograft.client.core.produce;
 
 import io.lograft.model.Failure;
 
-/** The inputs of a producer's {@link PartitionSender}. */
+/** An input event of {@link PartitionSender}, the state machine that sends a producer's batches to one partition. */
 public sealed interface PartitionSenderEvent {
 
     /** Records wait, or time has passed. */

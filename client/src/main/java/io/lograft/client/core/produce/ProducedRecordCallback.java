@@ -3,8 +3,9 @@ package io.lograft.client.core.produce;
 import io.lograft.model.Failure;
 
 /**
- * The producer's internal callback for one record. It receives the acknowledgement or the failure exactly once, and
- * carries a named producer's sequence. Called on the client's event loop, so it must not block.
+ * The producer's internal callback for one record. It receives the acknowledgement or the failure exactly once. For a
+ * named producer, which deduplicates across its own restarts, it also carries the record's sequence number. It is
+ * called on the client's event loop, so it must not block.
  */
 public interface ProducedRecordCallback {
     /** The sequence of a record whose producer has no name. */

@@ -11,6 +11,6 @@ public interface ProducerBatchSource {
     /** When the oldest record was added that was not taken yet, {@link #NONE} if all were. */
     long oldestMs();
 
-    /** True while a closed batch waits. */
+    /** Returns true if a closed batch is waiting to be sent. */
     boolean hasClosed();
 }

@@ -4,7 +4,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * The state machine of a transactional producer. It also decides what the application must do after a failure.
+ * The state machine of a transactional producer. It also decides what the application must do after a failure. Each row
+ * below gives a state, an event, and the next state.
  *
  * <pre>
  * READY       begin                            OPEN
@@ -128,7 +129,10 @@ public final class ProducerTransactionState {
                 : fail(Phase.ENDED, failure, Next.GIVE_UP);
     }
 
-    /** True if the same records may well succeed in a new transaction, once the failed one has been aborted. */
+    /**
+     * Returns true if, after this error, the same records may succeed in a new transaction once the failed one is
+     * aborted.
+     */
     public static boolean isWorthAnotherTransaction(ErrorCode code) {
         return switch (code) {
             case ILLEGAL_GENERATION,

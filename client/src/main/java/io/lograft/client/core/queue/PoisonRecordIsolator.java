@@ -3,10 +3,10 @@ package io.lograft.client.core.queue;
 import io.lograft.client.core.queue.QueueWorkerEffect.WorkerIsolation;
 
 /**
- * Makes a queue worker run a suspected poison record alone, because it may crash the worker. Once a leader announces
- * such a record, the worker takes no others, finishes those that it has, and then requests that record. Meanwhile it
- * checks periodically that the record still waits, so that a long job does not block the worker after another one has
- * taken it.
+ * Makes a queue worker process a suspected poison record alone, because the record may crash the worker. Once a
+ * partition leader announces such a record, the worker takes no new records, finishes its current ones, and then
+ * requests the suspect. Meanwhile the worker checks periodically that the suspect is still waiting. If another worker
+ * has taken it, this worker takes records again without waiting for a long job to end.
  */
 final class PoisonRecordIsolator {
     static final long RECHECK_MS = 1_000;
@@ -24,7 +24,10 @@ final class PoisonRecordIsolator {
     /** The worker's current state. It is idle if it neither holds records nor has requested any. */
     record WorkerState(boolean isIdle, boolean isConfirmed, boolean wantsRecords) {}
 
-    /** True while the worker must not ask for ordinary records. */
+    /**
+     * Returns true while the worker requests or processes a suspected poison record on its own, and so must not request
+     * ordinary records.
+     */
     boolean isIsolating() {
         return leader != NONE || isAlone;
     }

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Distributes a queue worker's free slots as credit among the partition leaders that have records. A leader that
- * responds without records gets no credit until it announces some. So a worker with one free slot neither gets a record
- * from every leader, nor waits at an empty one.
+ * Divides a queue worker's free capacity among the partition leaders that have records. Each leader gets credit: the
+ * number of records that it may send. A leader that responds without records gets no more credit until it announces new
+ * records. So a worker with room for one record neither gets a record from every leader, nor waits on a leader that has
+ * none.
  */
 final class QueueCreditAllocator {
     private static final Backoff BACKOFF = new Backoff(50, 1_000);

@@ -1,8 +1,9 @@
 package io.lograft.client.core.queue;
 
 /**
- * The lease duration, renewability and retention that a leader reports to a queue worker for one partition.
+ * The terms that a partition leader reports to a queue worker: how long a lease (acquisition lock) on a record lasts,
+ * whether it can be renewed, and the topic's retention.
  *
- * @param retentionMs of the topic; -1 for none
+ * @param retentionMs the topic's retention time; -1 for none
  */
 public record QueueLeaseTerms(int leaseMs, boolean isRenewable, long retentionMs) {}

@@ -1,11 +1,13 @@
 package io.lograft.client.core.queue;
 
 /**
- * Estimates how many records a queue worker should prefetch beyond its free slots: as many as it recently finished in
- * one short window. A slow worker prefetches none, so that it holds no record that another worker could start.
+ * Estimates how many records a queue worker (share consumer) should prefetch beyond those that it can start at once: as
+ * many as it recently finished in one short time window. A slow worker prefetches none, so that it holds no record that
+ * another worker could start.
  *
- * <p>The window is measured in two ways. Elapsed time counts the work of all handlers. Handler time excludes the waits
- * for the leader; without it, a worker whose round trip exceeds the window would stay at one record.
+ * <p>The estimate is the larger of two counts. The first is per window of elapsed time, and covers all of the worker's
+ * record handlers. The second is per window of time spent inside a handler, and so excludes waiting for the leader.
+ * Without the second count, a worker whose network round trip exceeds the window would stay at one record.
  */
 final class QueuePrefetchEstimator {
     private static final long WINDOW_MS = 50;

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Holds a queue worker's settlements until the leaders confirm them. Those of one partition are sent together as offset
- * ranges. After a failure or a leader change they are resent, and the worker also reclaims the leases that it still
- * holds.
+ * Holds a queue consumer's settlements (acknowledge, retry, reject or release) until the partition leaders confirm
+ * them. The settlements of one partition are sent together as offset ranges. After a failure or a leader change they
+ * are resent, and the consumer also reclaims the leases (acquisition locks) of the records that it still holds.
  */
 final class QueueSettlementOutbox<R extends QueueWorkerLease> {
     private static final long RETRY_AFTER_MS = 100;

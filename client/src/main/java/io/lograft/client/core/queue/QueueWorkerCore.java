@@ -13,14 +13,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The pure core of a queue worker in the SDK. The shell passes it the events of the application and the leaders. It
- * calls {@link #poll} when {@link #needsPoll} is true, after a leader's message, and at {@link #nextPollMs}.
+ * The state machine of an SDK queue worker (a share group consumer), without I/O. {@code QueueWorkerRuntime} passes it
+ * the events of the application and the partition leaders, and calls {@link #poll} when {@link #needsPoll} is true,
+ * after a leader's message, and at {@link #nextPollMs}.
  *
  * <ul>
- *   <li>It requests as many records as the application waits for, plus what {@link QueuePrefetchEstimator} allows.
- *   <li>A key's records start one at a time. If one is not acknowledged, the later ones are released untried.
- *   <li>A record that has not started soon after its arrival is released untried, so that another worker can take it.
- *   <li>Settlements linger briefly for batching, unless the worker is idle.
+ *   <li>The worker requests as many records as the application waits for, plus what {@link QueuePrefetchEstimator}
+ *       allows.
+ *   <li>In a queue that is ordered by key, records with the same key are processed one at a time. If one is not
+ *       acknowledged, the later ones are released untried.
+ *   <li>A record whose processing has not started soon after its arrival is released untried, so that another worker
+ *       can take it.
+ *   <li>Settlements (acknowledge, retry, reject or release) linger briefly for batching, unless the worker is idle.
  *   <li>A record that may crash its worker runs alone. See {@link PoisonRecordIsolator}.
  * </ul>
  */
@@ -388,13 +392,15 @@ public final class QueueWorkerCore<R extends QueueWorkerLease> {
         return held.readyCount() > 0;
     }
 
-    /** True while a leader has credit, or would get some. */
+    /**
+     * Returns true while the worker wants records: it has allowed a leader to send some (credit), or would do so now.
+     */
     public boolean isRequesting(long nowMs) {
         return credit.outstanding() > 0
                 || (!isStopping && (isolator.isIsolating() ? workerState().isIdle() : credit.hasTaker(nowMs)));
     }
 
-    /** True if the leaders have answered all settlements. */
+    /** Returns true if the leaders have responded to all of this worker's settlements. */
     public boolean isConfirmed() {
         return outbox.isConfirmed();
     }

@@ -4,7 +4,10 @@ import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.List;
 
-/** The actions that a queue's {@link QueueWorkerCore} returns for its shell to carry out. */
+/**
+ * An action that {@link QueueWorkerCore}, the I/O-free state machine of the SDK's queue (share group) consumer,
+ * requests from its caller.
+ */
 public sealed interface QueueWorkerEffect<R> {
 
     /** Asks a leader for up to this many records. */

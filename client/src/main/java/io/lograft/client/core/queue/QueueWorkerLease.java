@@ -4,8 +4,8 @@ import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
 
 /**
- * A queue worker's lease on one record, with its state and expiry. A redelivery gets a new object. The shell's subclass
- * adds the record's content.
+ * A queue worker's lease on one record (Kafka's acquisition lock), with its state and expiry. A redelivery gets a new
+ * object. A subclass in the SDK's I/O layer adds the record's content.
  */
 public class QueueWorkerLease {
     enum State {

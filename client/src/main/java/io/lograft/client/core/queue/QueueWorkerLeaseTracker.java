@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks the records that a queue worker has leased and not settled. For key order, only the first record of each key
- * is ready or running.
+ * Tracks, in the SDK, the records that a queue worker has acquired and not yet acknowledged, retried, rejected or
+ * released. In a queue that is ordered by key, only the first record of each key may be processed.
  */
 final class QueueWorkerLeaseTracker<R extends QueueWorkerLease> {
     private final Map<PartitionId, OfPartition<R>> partitions = new HashMap<>();

@@ -33,7 +33,7 @@ import java.util.function.Function;
 
 /**
  * Sends a consumer's classic group protocol requests (join, sync, heartbeat, describe, leave) over gRPC, and converts
- * the responses to the core's events.
+ * the responses to events for the group member's state machine.
  */
 final class ClassicGroupRequestSender {
     private ClassicGroupRequestSender() {}

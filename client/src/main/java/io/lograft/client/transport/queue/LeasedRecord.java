@@ -8,7 +8,10 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
 import java.util.concurrent.CompletableFuture;
 
-/** A record that a queue worker has leased, with its content and the futures of its settlement and renewal. */
+/**
+ * A record that a queue worker in the SDK has acquired for a limited time (leased). It holds the record's content, and
+ * futures that complete when the broker has stored the outcome of processing or renewed the lease.
+ */
 public final class LeasedRecord extends QueueWorkerLease {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     final Source source;

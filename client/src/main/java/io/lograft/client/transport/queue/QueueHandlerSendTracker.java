@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Tracks the records that a queue handler produces, so that the worker can wait for them before it acknowledges the
- * delivery. Java silently discards the future in {@code delivery -> producer.send(...)}, so the worker finds it here.
- * Owned by: the handler's thread.
+ * Tracks the records that an application produces while it handles a record from a queue (share group). The SDK waits
+ * for these sends before it acknowledges the handled record. Tracking is needed because a handler such as
+ * {@code delivery -> producer.send(...)} silently discards the future of its send. Owned by: the handler's thread.
  */
 public final class QueueHandlerSendTracker implements AutoCloseable {
     private static final ThreadLocal<QueueHandlerSendTracker> CURRENT = new ThreadLocal<>();

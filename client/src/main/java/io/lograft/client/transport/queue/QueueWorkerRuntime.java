@@ -27,9 +27,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The network shell of a queue worker, which runs its {@link QueueWorkerCore}. The application's threads take and
- * settle records under this object's lock. The client loop applies the leaders' responses under the same lock, and
- * carries out the effects outside it.
+ * Runs the {@link QueueWorkerCore} state machine of an SDK queue worker, and does its network I/O. The application's
+ * threads take records and report their outcomes under this object's lock. The client loop applies the partition
+ * leaders' responses under the same lock, and does the resulting I/O outside the lock.
  */
 public final class QueueWorkerRuntime {
 

@@ -5,10 +5,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * The internal configuration of a queue worker.
+ * The internal configuration of an SDK queue worker (a share group consumer).
  *
- * @param metadataIndex a metadata index that includes the queue's settings
- * @param keepsLeases its leases outlive it, and it does not join the group
+ * @param metadataIndex an index of the metadata log at which the metadata include the queue's settings
+ * @param keepsLeases true if the worker does not join the group, and its leases (acquisition locks) outlive it
  */
 public record QueueWorkerSettings(
         String queue,

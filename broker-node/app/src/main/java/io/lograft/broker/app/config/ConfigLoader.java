@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 /**
  * Collects the settings for a {@link BrokerConfig}: a properties file, then the environment ({@code LOGRAFT_} and the
  * key in capitals with {@code _} for {@code .}), then {@code --set KEY=VALUE}; the last wins. The
- * {@link KafkaEnvironmentVariables} fill in what these leave open.
+ * {@link KafkaEnvironmentVariables} supply the settings that none of these three sources sets.
  *
  * <p>Bad settings lead to a {@link ConfigException} that names all faults at once, each with its key and the allowed
  * values.

@@ -33,7 +33,7 @@ final class ConfigValues {
         return given.orElse(whole < 0 ? -1 : Duration.ofHours(whole).toMillis());
     }
 
-    /** True if the key is set to another value than its default. */
+    /** Returns true if the setting is set to a value other than its default. */
     boolean isNonDefault(Setting<?> key) {
         SettingValue setting = settings.get(key.key());
         return setting != null && !key.defaultText().equals(Optional.of(setting.text()));

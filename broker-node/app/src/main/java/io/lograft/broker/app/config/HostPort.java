@@ -39,7 +39,10 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** True for a listener that takes connections at every address of the machine. */
+    /**
+     * Returns whether the host is a wildcard, with which a listener accepts connections at every address of the
+     * machine.
+     */
     public boolean isAllInterfaces() {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
     }

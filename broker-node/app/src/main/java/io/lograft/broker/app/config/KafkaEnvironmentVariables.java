@@ -23,12 +23,12 @@ import java.util.stream.Collectors;
 /**
  * The broker settings read from the environment variables of Kafka's container images, such as
  * {@code KAFKA_NUM_PARTITIONS} or {@code KAFKA_CFG_NUM_PARTITIONS}. They are translated like a
- * {@link KafkaServerProperties}, and Lograft's own sources take precedence. A variable that is not a broker setting
- * belongs to a tool or client, and is only listed in a note.
+ * {@link KafkaServerProperties}, and settings given in Lograft's own form take precedence. A variable that is not a
+ * broker setting belongs to a tool or client, and is only listed in a note.
  *
  * <p>Versions up to 0.2.0 ignored these variables. An upgrade must not change addresses or retention, so a broker with
- * data from such a version, or with a properties file, reads them only if configured to. {@code docker/lograft} follows
- * the same rules when it drops the image's defaults.
+ * data from such a version, or with a properties file, reads the variables only if that is explicitly enabled.
+ * {@code docker/lograft} follows the same rules when it drops the image's defaults.
  *
  * @param settings the settings under Lograft's keys
  * @param namesListeners true if the variables define the listeners, which may then run without security

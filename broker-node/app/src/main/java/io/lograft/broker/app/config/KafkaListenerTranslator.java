@@ -21,12 +21,13 @@ import java.util.stream.Stream;
  * Translates a Kafka broker's listener and quorum settings into Lograft's listeners, advertised addresses and voters.
  *
  * <p>Client listeners keep their addresses, and the controller listener becomes {@code raft://}. Kafka has no gRPC
- * port, so the voters on a host take 7400, 7410 and so on in id order, which lets them find each other. Any other
- * broker takes the next free one. The HTTP port is the gRPC port plus two.
+ * port, so the voters on a host take 7400, 7410 and so on in id order, which lets them find each other. A broker that
+ * is not a voter takes the next free port of that series. The HTTP port is the gRPC port plus two.
  *
  * <p>{@code controller.quorum.voters} defines the cluster. If there are only addresses without ids
  * ({@code controller.quorum.bootstrap.servers}, {@code zookeeper.connect}), the broker at the first address creates the
- * cluster, and the others join it. It first queries the other addresses, because it may have lost its disk.
+ * cluster, and the others join. That broker first looks for an existing cluster at the other addresses, in case it is
+ * empty only because it has lost its disk.
  *
  * <p>Pure, except for calls to {@link LocalMachine}.
  */

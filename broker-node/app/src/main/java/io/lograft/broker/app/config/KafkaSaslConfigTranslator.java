@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Translates the SASL settings of a Kafka broker's listeners (mechanisms, Kerberos and OAuth) into Lograft's settings.
- * Pure, and used once.
+ * It does no I/O, and an instance serves one translation.
  */
 final class KafkaSaslConfigTranslator {
     static final String ENABLED = "sasl.enabled.mechanisms";

@@ -21,8 +21,8 @@ import java.util.Set;
 
 /**
  * Checks and translates the security settings of a Kafka broker with SASL listeners. Lograft must authenticate the same
- * clients, with the same principals and permissions. Each setting for which that would not hold is reported with a fix.
- * {@link KafkaSaslConfigTranslator} translates the mechanisms. Pure, and used once.
+ * clients, with the same principals and permissions. Each setting that would prevent this is reported, with a suggested
+ * fix. {@link KafkaSaslConfigTranslator} translates the mechanisms. Pure. Each instance translates one configuration.
  */
 final class KafkaSecurityConfigTranslator {
     /** The security settings that have the same name in Kafka. */

@@ -35,7 +35,7 @@ import java.util.TreeSet;
  *
  * @param settings the settings under Lograft's keys
  * @param notes one-line notes for the operator
- * @param unsupported the settings that fail the start, unless another source has the setting that waives them
+ * @param unsupported the settings that fail the start, unless a setting elsewhere in the configuration waives them
  * @param origin the file, for messages about its values
  * @param overridden the keys set on the command line, which take precedence over the environment
  */

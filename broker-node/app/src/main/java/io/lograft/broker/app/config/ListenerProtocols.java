@@ -76,7 +76,10 @@ final class ListenerProtocols {
         return all().values().stream().anyMatch(ListenerProtocols::isSasl);
     }
 
-    /** True if a listener has TLS or SASL. A controller's listener that is named like a protocol has that one too. */
+    /**
+     * Returns true if any listener uses TLS or SASL. A listener without a mapped protocol, such as a controller's,
+     * counts if it is named after such a protocol.
+     */
     boolean asksForSecurity() {
         return all().keySet().stream()
                 .map(listener -> mapped(listener).orElse(listener))

@@ -11,10 +11,10 @@ import java.nio.file.Path;
 
 /** Queries the local machine's addresses, ports and files, as needed to translate a Kafka broker's settings. */
 public interface LocalMachine {
-    /** True for a name or an address of this machine. */
+    /** Returns true if the host is a name or an address of this machine. */
     boolean isLocalHost(String host);
 
-    /** True where a program listens at this port. */
+    /** Returns true if a program listens on this TCP port. */
     boolean isPortInUse(int port);
 
     boolean exists(String file);

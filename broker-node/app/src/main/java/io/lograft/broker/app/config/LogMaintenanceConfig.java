@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * The broker's configuration of background work on logs: retention, compaction, moves between directories, and the
- * scrub.
+ * scrub, which checks stored data for damage.
  *
  * @param retentionCheckInterval how often the broker checks for expired segments
  * @param cleaner the limits of compaction

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * The broker's configuration of the built-in schema registry.
  *
- * @param listener the address of its REST API
- * @param isRequired false for the default port, which is skipped if it is in use. The container image lists that port,
- *     and may share its network with another registry
+ * @param listener the address of the registry's REST API
+ * @param isRequired whether the listener's port must be free. False for the default port, which is skipped if it is in
+ *     use: the container image lists that port, and the container may share its network with another registry
  * @param replicationFactor the replication factor of {@code __schemas}
  */
 public record SchemaRegistryConfig(Optional<HostPort> listener, boolean isRequired, int replicationFactor) {

@@ -11,9 +11,9 @@ import java.util.Set;
 /**
  * The broker's configuration of TLS, authentication, authorization and auditing.
  *
- * @param isExplicit false if the broker is open only because security is not configured
+ * @param isExplicit false if the broker is unsecured only because security was never configured
  * @param isPlaintextMeant true if the settings come from a Kafka configuration, whose listeners say PLAINTEXT
- * @param directory holds the broker's certificates; empty for an open broker
+ * @param directory holds the broker's certificates; empty for an unsecured broker
  * @param superUsers the names of the super users
  * @param auditFile empty for the default, {@code audit.jsonl} in the first log directory
  */

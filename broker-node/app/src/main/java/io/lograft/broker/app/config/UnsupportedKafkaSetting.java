@@ -7,8 +7,8 @@ import java.util.Optional;
  *
  * @param line the setting as written, or only its key if the value may be secret
  * @param fix what the operator can do about it
- * @param waivedBy a Lograft setting that resolves the problem if it is set. Any source may set it, so only the loader
- *     can check that.
+ * @param waivedBy a Lograft setting that resolves the problem if it is set. Any configuration source may set it, so
+ *     only the configuration loader can check that.
  */
 public record UnsupportedKafkaSetting(String line, String fix, Optional<String> waivedBy) {
     ConfigException.Fault fault(String origin) {

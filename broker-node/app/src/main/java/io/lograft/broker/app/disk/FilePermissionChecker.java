@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks at startup that this process has permission to use the broker's top-level files and its metadata. It may not
- * after a start as another user, and the libraries would fail late and without naming the file. Partition files are not
- * checked: there may be many, and one failed partition does not affect the others.
+ * Checks at startup that this process has permission to use the broker's top-level files and its metadata. Permissions
+ * can be missing if the broker once ran as another OS user, and libraries would then fail late and without naming the
+ * file. Partition files are not checked: there may be many, and one failed partition does not affect the others.
  */
 public final class FilePermissionChecker {
     /** Files and directories directly in a log directory or in the metadata directory. */

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads an id that changes each time a file system is mounted again. Unmounting drops the page cache, just as a reboot
- * does.
+ * Reads an id that changes each time a file system is mounted again. A changed id shows that the page cache was
+ * dropped, because unmounting does that just as a reboot does.
  *
  * <p>The kernel's mount ids are unsuitable, because a container gets new bind mounts at each start while the page cache
  * survives. But ext4 and XFS have an entry in {@code /sys/fs} for as long as they are mounted anywhere. Its inode

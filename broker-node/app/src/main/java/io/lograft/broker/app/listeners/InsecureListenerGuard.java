@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refuses to start a broker that would be reachable from the network without security, unless that was configured
- * explicitly. A broker whose data come from a version without security stays open. All other log directories get marker
- * files, so that a lost {@code security.dir} setting stops the broker instead of exposing it.
+ * explicitly. A broker upgraded from a Lograft version without security is exempt until it first starts with security
+ * required. A broker that is not exempt writes marker files to its log directories, so that a lost {@code security.dir}
+ * setting stops the broker instead of exposing it.
  */
 public record InsecureListenerGuard(BrokerConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(InsecureListenerGuard.class);

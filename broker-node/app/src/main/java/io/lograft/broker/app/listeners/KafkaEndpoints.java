@@ -45,11 +45,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and closes the broker's Kafka listeners, once. It publishes their advertised addresses in the metadata whenever
- * the broker's registration lacks them, as after each start.
+ * Opens the broker's Kafka-protocol listeners at startup, and closes them at shutdown. It publishes their advertised
+ * addresses in the metadata whenever the broker's registration lacks these addresses, as after each start.
  *
- * <p>The ports refuse connections until the broker is first unfenced. Every client skips such a port, whereas some
- * mistake a connection that closes without a response for a TLS misconfiguration.
+ * <p>The ports refuse connections until the broker is first unfenced. All clients move on to another broker after a
+ * refused connection. If the broker accepted the connection and then closed it, some clients would report a TLS
+ * misconfiguration.
  */
 public final class KafkaEndpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEndpoints.class);

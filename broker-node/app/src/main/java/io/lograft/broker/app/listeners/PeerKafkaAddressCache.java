@@ -16,7 +16,8 @@ import java.util.concurrent.Future;
 
 /**
  * Fetches and caches the other brokers' advertised Kafka addresses while the cluster has metadata version 1, which
- * cannot store them. Operators can then try Kafka clients while a downgrade is still possible. Thread-safe.
+ * cannot store them. This lets operators try Kafka clients before they raise the metadata version, while a downgrade is
+ * still possible. Thread-safe.
  */
 final class PeerKafkaAddressCache {
     private final Map<BrokerRef, CompletableFuture<ProbeResponse>> responses = new ConcurrentHashMap<>();

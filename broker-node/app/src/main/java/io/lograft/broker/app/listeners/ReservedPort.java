@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A port that a starting broker will listen at. Until then it refuses connections, as that of a stopped broker does.
+ * Reserves a TCP port for a starting broker until its listener opens. Meanwhile connections to the port are refused, as
+ * if the broker were stopped. On systems other than Linux, it only checks that the port is free, and does not hold it.
  */
 final class ReservedPort implements AutoCloseable {
     /** Other systems drop the connections to a bound port that does not listen, so clients would wait for a timeout. */

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The listener for the REST API that serves records and queues. It uses the same TLS settings as the broker's HTTP
- * port. Opened and closed once.
+ * listener. An instance is opened and closed only once.
  */
 public final class RestEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestEndpoint.class);

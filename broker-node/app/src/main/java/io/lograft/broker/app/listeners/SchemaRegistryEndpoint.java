@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port of the schema registry's REST API, with the same TLS as the HTTP port. Opened and closed once. */
+/**
+ * The listener for the schema registry's REST API. It uses the same TLS settings as the broker's HTTP listener. An
+ * instance is opened and closed only once.
+ */
 public final class SchemaRegistryEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaRegistryEndpoint.class);
 

@@ -8,7 +8,10 @@ import java.net.ServerSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks at the start that other brokers can reach this voter where its configuration says. */
+/**
+ * Checks the ports of a metadata quorum voter at broker startup: that its Raft port can be bound, and that
+ * {@code metadata.voters} lists its actual gRPC port.
+ */
 public final class VoterPortChecker {
     private static final Logger LOG = LoggerFactory.getLogger(VoterPortChecker.class);
 

@@ -106,7 +106,7 @@ public final class BrokerReadiness {
         isCutOff = verdict.isCutOff();
     }
 
-    /** True while other brokers may have a controller that this one does not reach. */
+    /** Returns true if this broker reaches no controller, although other brokers may have one. */
     public boolean isCutOff() {
         return isCutOff;
     }
@@ -177,7 +177,10 @@ public final class BrokerReadiness {
                 true, "broker " + broker + " has caught up since its start" + notesSuffix());
     }
 
-    /** True while the controller excludes this broker for a blocked network thread. */
+    /**
+     * Returns true if the controller excludes this broker from leaderships and ISRs because a network thread is
+     * blocked.
+     */
     public boolean isBlocked() {
         return registration.get().stream()
                 .flatMap(own -> own.verdicts().stream())

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dispatches the events of the broker's controller session to {@link BrokerStartup}, readiness, the clock check and the
- * voter listener. The startup is attached later, because it is created after the session. Owned by: metadata loop.
+ * Dispatches the events of the broker's controller session to {@link BrokerStartup}, the readiness state, the clock
+ * skew check, and a listener for the quorum's voters. {@link BrokerStartup} is attached later, because it is created
+ * after the session. Owned by: metadata loop.
  */
 final class BrokerSessionEventDispatcher implements BrokerSessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSessionEventDispatcher.class);

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a broker's startup sequence: it recovers the logs, registers with the controller, stores the broker epoch in
- * each log directory, and requests unfencing with the list of its lost replicas. A directory that has lost data stores
- * the epoch only after the broker is unfenced. Owned by: metadata loop.
+ * each log directory, and requests unfencing with the list of its lost (damaged or outdated) replicas. A directory that
+ * has lost data stores the epoch only after the broker is unfenced. Owned by: metadata loop.
  */
 final class BrokerStartup implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);

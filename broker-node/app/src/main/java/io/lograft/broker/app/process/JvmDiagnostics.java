@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Describes this process for a debug bundle. It leaves out variables and system properties, which may hold secrets. */
+/**
+ * Describes the broker's JVM process for a debug bundle, the diagnostic files that an operator collects. It leaves out
+ * environment variables and system properties, which may hold secrets.
+ */
 public final class JvmDiagnostics {
     private JvmDiagnostics() {}
 

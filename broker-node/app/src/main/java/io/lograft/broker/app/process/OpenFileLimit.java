@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Divides the files that this process may have open ({@code ulimit -n}, which the JVM raises to what it may have at
- * most) between logs and connections.
+ * Divides the broker's file descriptor limit between log files and connections. The limit is {@code ulimit -n}, which
+ * the JVM raises to the hard limit.
  */
 public final class OpenFileLimit {
     private static final Logger LOG = LoggerFactory.getLogger(OpenFileLimit.class);

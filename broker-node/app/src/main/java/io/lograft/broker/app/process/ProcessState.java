@@ -7,8 +7,9 @@ import java.nio.file.Path;
 
 /**
  * Whether an operating system process is running, dying or has ended, according to proc(5). After SIGKILL, the kernel
- * may need a second or more to free a large process's memory, and its ports and files stay in use until then. It may
- * then remain a zombie, forever in a container without an init. The JVM reports both as alive.
+ * may need a second or more to free a large process's memory, and its ports and files stay in use until then. The
+ * process may then remain a zombie, forever in a container without an init. The JVM reports both a dying process and a
+ * zombie as alive.
  */
 public enum ProcessState {
     RUNNING,

@@ -20,9 +20,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Reads the certificates and credentials for an external schema registry, from a directory like that of
- * {@code --security}. Each file is optional. Requests are rare, so the files are read for each one, and renewing them
- * needs no restart.
+ * Reads the certificates and credentials for an external schema registry, from a directory laid out like the one for
+ * the CLI's {@code --security} option. Each file is optional. Requests are rare, so the files are read for each
+ * request, and renewing a file needs no restart.
  */
 record SchemaRegistryCredentials(Path directory) {
     private static final char[] NO_PASSWORD = new char[0];

@@ -67,7 +67,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates and connects a broker's TLS, authentication, authorization, quotas and audit log. A broker without security
- * has one too, for its quotas.
+ * also uses this class, for its quotas.
  */
 public final class SecurityWiring implements AutoCloseable {
     private static final long TICK_MS = 1_000;

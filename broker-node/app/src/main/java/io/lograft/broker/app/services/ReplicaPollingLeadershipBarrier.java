@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Confirms that this broker still leads a partition. It normally asks the controller, but without one it polls the
- * partition's other replicas for their leader epoch. A new leader would be one of them, and would know its epoch before
- * it commits anything. Thread-safe.
+ * Confirms that this broker still leads a partition. It normally asks the controller, but if no controller is available
+ * it polls the partition's other replicas for their leader epoch. That is enough, because a new leader would be one of
+ * these replicas, and would know its higher epoch before it commits anything. Thread-safe.
  */
 record ReplicaPollingLeadershipBarrier(FreshMetadataBarrier controller, ClusterState state, PeerEpochLookup peerEpochs)
         implements FreshMetadataBarrier {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * This broker's view of the cluster (metadata image, controller and voters), from its session and its configuration.
- * Thread-safe.
+ * This broker's view of the cluster (metadata image, controller and voters), taken from the broker's session with the
+ * controller and from its configuration. Thread-safe.
  */
 record SessionBackedClusterState(
         BrokerId self, BrokerSession session, List<BrokerId> configuredVoters, Map<BrokerId, HostPort> external)

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The balancer's interface to the metadata quorum and the brokers. No method blocks, and a future may complete on any
- * thread.
+ * The interface through which the controller's replica balancer calls the metadata quorum and the brokers. No method
+ * blocks, and a future may complete on any thread.
  */
 public interface BalancerPort {
     /** The metadata and the voters as the controller has them. */

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the balancer's rounds while this broker is the controller. A round asks the live brokers for their reports, plans,
- * and carries out the effects. Owned by: balancer loop, but for the public methods, which any thread may call.
+ * Runs the balancer, which moves replicas automatically, while this broker is the controller. Each round collects the
+ * live brokers' disk reports, plans moves, and carries out the plan. Owned by: balancer loop, except for the public
+ * methods, which any thread may call.
  */
 public final class BalancerRuntime {
     static final long TICK_MS = 1_000;

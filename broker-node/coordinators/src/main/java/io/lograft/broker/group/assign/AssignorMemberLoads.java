@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The {@link UniformAssignor}'s working state: the partitions assigned to each member so far. A member starts with
- * those that it holds and still subscribes to.
+ * The {@link UniformAssignor}'s working state: the partitions assigned to each member so far. A member starts with the
+ * partitions that it already owns and still subscribes to.
  */
 final class AssignorMemberLoads {
     private final List<Load> all = new ArrayList<>();

@@ -12,7 +12,8 @@ import java.util.Set;
 /**
  * Evens out the assignment of the {@link UniformAssignor} by moving partitions from members with many to members with
  * few. A partition can move to any subscriber of its topic, so a surplus may travel along a chain of members that each
- * give one and get one. Every chain lowers the sum of the squared sizes, so the algorithm terminates.
+ * give one and get one. Every chain lowers the sum of the squares of the members' partition counts, so the algorithm
+ * terminates.
  */
 final class UniformAssignmentBalancer {
     private final AssignorMemberLoads loads;

@@ -10,12 +10,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Balances partitions over the members as far as their subscriptions allow, and moves no more of them than that needs.
+ * The server-side uniform assignor. It balances partitions over a group's members as far as their subscriptions allow,
+ * and moves no more partitions than necessary.
  *
- * <p>First every member keeps the partitions that it holds and still reads. An unowned partition goes to the member
- * with the fewest, topics with few readers first. Then partitions move from members with many to members with few,
- * along the shortest chain of members that read each other's topics, until no chain ends at a member with at least two
- * fewer. Such an assignment is as even as any can be (there is a chain whenever a more even one exists).
+ * <p>First, every member keeps its partitions of the topics that it still subscribes to. Second, each unowned partition
+ * goes to the member with the fewest partitions, starting with topics that have few subscribers. Third, partitions move
+ * from heavily to lightly loaded members along the shortest chain in which each member can take a partition from the
+ * previous one.
+ *
+ * <p>The third step repeats until no chain leads to a member with at least two partitions fewer than the chain's first
+ * member. The result is as even as possible, because such a chain exists whenever a more even assignment does.
  */
 public final class UniformAssignor implements CoordinatorAssignor {
     @Override

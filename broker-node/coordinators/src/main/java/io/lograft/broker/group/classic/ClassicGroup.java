@@ -19,15 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of the classic protocol, in which the leading member assigns partitions. Subscriptions and assignments are
+ * A group of the classic protocol, in which the group leader assigns partitions. Subscriptions and assignments are
  * opaque bytes here. {@link ClassicRebalanceStateMachine} has the state table.
  *
- * <p>A generation is persisted only when its leader has assigned. A new coordinator loads the last one, and gives each
- * member a full session timeout to make contact. A member of a later, unassigned generation gets an illegal-generation
- * error and rejoins. So two coordinators may use the same generation id for different attempts, but only one of these
- * ever gets an assignment.
+ * <p>A generation is persisted only once the group leader has sent its assignment. A new coordinator loads the last
+ * persisted generation, and gives each member a full session timeout to make contact. A member of a later, unpersisted
+ * generation gets an illegal-generation error and rejoins. So two coordinators may use the same generation id for
+ * different rebalances, but only one of those rebalances ever gets an assignment.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of its coordinator partition.
  */
 public final class ClassicGroup implements Group {
     private final String groupId;

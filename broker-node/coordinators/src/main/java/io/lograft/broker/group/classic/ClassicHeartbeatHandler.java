@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Handles the classic protocol's Heartbeat request, whose response also signals that the member must rejoin.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator.
  */
 final class ClassicHeartbeatHandler {
     private final ClassicMembers members;

@@ -12,10 +12,11 @@ import java.util.Optional;
 
 /**
  * A member of a classic group, with its protocols, its assignment and its pending JoinGroup or SyncGroup request. At
- * most one request is pending, and a newer one replaces it. Meanwhile the member counts as alive without heartbeats,
- * which is bounded because the request completes with its phase of the rebalance.
+ * most one request is pending, and a newer one replaces it. While a request is pending, the member counts as alive
+ * without heartbeats. That cannot last forever, because the request completes when the rebalance's join or sync phase
+ * ends.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator partition.
  */
 final class ClassicMember {
     /** How long a member whose connection broke has to make contact. */
@@ -218,17 +219,20 @@ final class ClassicMember {
         hasJoined = true;
     }
 
-    /** True once it was told its member id. */
+    /** Returns true if this member has been sent its member id. */
     boolean hasJoined() {
         return hasJoined;
     }
 
-    /** True for a static member that was away when the present generation formed, and has not joined it since. */
+    /**
+     * Returns true if this is a static member that was absent when the current generation formed, and has not joined
+     * since.
+     */
     boolean hasMissedJoin() {
         return firstMissedGeneration != NONE_MISSED;
     }
 
-    /** True where this member has been away since that generation formed, or longer. */
+    /** Returns true if this member has been absent since the given generation formed, or longer. */
     boolean hasMissed(int generation) {
         return hasMissedJoin() && generation >= firstMissedGeneration;
     }

@@ -21,7 +21,7 @@ import java.util.Set;
 /**
  * The members of a classic group in join order, with their leader and an index by instance id.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator.
  */
 final class ClassicMembers {
     private final String groupId;

@@ -14,18 +14,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rebalance state machine of a classic group. It moves the group between these states, and starts new generations.
+ * The rebalance state machine of a consumer group that uses Kafka's classic protocol. It moves the group between the
+ * states below, and starts new generations.
  *
  * <pre>
- * EMPTY       a member joins                             PREPARING   for a short while, in case more come
- * PREPARING   all have joined, or the time is over       COMPLETING  all are told the new generation
- * COMPLETING  the leader brings the assignments          STABLE      they are written, then all are told
- * COMPLETING, STABLE   a member comes, goes, changes     PREPARING   until all have joined again, or the time is over
- * STABLE      it came from the consumer protocol         PREPARING   its members elect a leader
- * any         the last member goes                       EMPTY       a generation without members is written
+ * from        when                                     to          then
+ * EMPTY       a member joins                           PREPARING   the group waits briefly for more members
+ * PREPARING   all have joined, or the timeout expires  COMPLETING  the members get the new generation
+ * COMPLETING  the leader sends the assignments         STABLE      the assignments are persisted, then sent
+ * COMPLETING  a member joins, leaves or changes        PREPARING   all must rejoin before the timeout
+ * STABLE      a member joins, leaves or changes        PREPARING   all must rejoin before the timeout
+ * STABLE      the group was converted from KIP-848     PREPARING   the members elect a leader
+ * any         the last member leaves                   EMPTY       an empty generation is persisted
  * </pre>
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator.
  */
 final class ClassicRebalanceStateMachine {
     private final String groupId;
@@ -186,8 +189,9 @@ final class ClassicRebalanceStateMachine {
     }
 
     /**
-     * True where another process of a static member can take its assignment over. A consumer's metadata differ after a
-     * restart, as they name its generation and its partitions; only the topics count.
+     * Returns true if a new process of a static member can take over the former process's assignment. For consumers
+     * only the subscribed topics are compared, because the generation and partitions in their metadata change with a
+     * restart.
      */
     boolean canInheritAssignment(ClassicMember former, String type, List<Protocol> offer) {
         if (!keepsProtocol(former, type, offer)) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Checks that a request comes from a member of a classic group's current generation.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group coordinator's partition.
  */
 final class GenerationCheck {
     private final String groupId;

@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * Handles JoinGroup for a classic group: from a new member, a static member's replacement, or a member that rejoins.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator.
  */
 final class JoinGroupHandler {
     private final ClassicMembers members;

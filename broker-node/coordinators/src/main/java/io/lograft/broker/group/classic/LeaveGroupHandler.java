@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * Handles LeaveGroup for a classic group, including the removal of a static member by its instance id alone.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator partition.
  */
 final class LeaveGroupHandler {
     private final ClassicMembers members;

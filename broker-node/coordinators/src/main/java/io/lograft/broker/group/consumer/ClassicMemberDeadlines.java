@@ -2,8 +2,8 @@ package io.lograft.broker.group.consumer;
 
 /**
  * The deadlines by which a classic member of a KIP-848 consumer group must send its next JoinGroup and SyncGroup.
- * Heartbeats continue while an application is stuck, so they do not prove that it will ever revoke a partition. Not
- * durable.
+ * Heartbeats continue while an application is stuck, so they do not prove that it will ever revoke a partition. The
+ * deadlines are not persisted.
  */
 final class ClassicMemberDeadlines {
     private static final long NEVER = Long.MAX_VALUE;

@@ -34,10 +34,10 @@ import java.util.stream.Stream;
  * Empty ──a member joins──▶ Reconciling ──all reach their targets───▶ Stable
  *   ▲                          ▲                                        │
  *   │                          └── members, subscriptions or topics ────┘
- *   └──── the last member leaves or expires, from either of both
+ *   └──── the last member leaves or expires, in either state
  * </pre>
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator.
  */
 public final class ConsumerGroup implements Group {
     /** How long a member whose connection broke has to make contact. */

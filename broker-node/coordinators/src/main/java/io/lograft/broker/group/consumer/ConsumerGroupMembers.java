@@ -86,7 +86,7 @@ final class ConsumerGroupMembers {
         return Optional.ofNullable(idsByInstance.get(instanceId)).flatMap(this::find);
     }
 
-    /** True if no other member holds the partition. */
+    /** Returns true if the partition is held by no member, or by the given member. */
     boolean isFreeFor(String memberId, PartitionId partition) {
         String holder = holders.get(partition);
         return holder == null || holder.equals(memberId);

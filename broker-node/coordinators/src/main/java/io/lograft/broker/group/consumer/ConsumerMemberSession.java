@@ -78,7 +78,7 @@ final class ConsumerMemberSession {
         return false;
     }
 
-    /** True if the member was given time to show that it lives, and did not. */
+    /** Returns true if the member was given a deadline to show that it is alive, and has missed it. */
     boolean isSilent(long nowMs) {
         return silentFromMs <= nowMs;
     }

@@ -5,7 +5,8 @@ import java.util.Set;
 
 /**
  * How far a member of a consumer group is from its target assignment. The states have the names of Kafka's member
- * states for KIP-848. They are derived and not stored, because each coordinator computes the target again.
+ * states for KIP-848. They are derived and not stored, because a new coordinator recomputes the target assignment. The
+ * transitions are:
  *
  * <pre>
  * state                  when                                        then

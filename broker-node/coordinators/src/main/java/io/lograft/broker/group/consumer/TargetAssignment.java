@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * The target assignment of a KIP-848 consumer group: the partitions that each member should eventually own, without
- * overlap. It is computed from the current assignments, so a new coordinator also reaches a target with few moves.
- * Immutable.
+ * overlap. It is computed from the current assignments, so few partitions move even when a new coordinator recomputes
+ * it. Immutable.
  */
 final class TargetAssignment {
     static final TargetAssignment NONE =
@@ -84,7 +84,7 @@ final class TargetAssignment {
         return !subscribed.equals(SubscribedTopics.of(members, catalog));
     }
 
-    /** True if a member subscribes to the topic. */
+    /** Returns true if any member subscribes to the topic. */
     boolean covers(TopicId topic) {
         return subscribed.partitionCounts().containsKey(topic);
     }

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Adapts the pure {@link GroupShard} to the coordinator runtime: encodes its records, carries out its effects, and
- * enforces the groups' memory budget. Owned by: its group loop.
+ * Adapts {@link GroupShard}, the group coordinator's state machine for one partition, to the generic coordinator
+ * runtime. It encodes the records and carries out the actions that the state machine returns, and enforces the groups'
+ * memory budget. Owned by: its group loop.
  */
 public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest, GroupReply> {
     /** How the runtime routes and refuses the requests of groups. */

@@ -104,12 +104,18 @@ public final class GroupCoordinatorRuntime implements PartitionRegistry.Watcher 
         }
     }
 
-    /** As {@link CoordinatorRuntime#handle}. */
+    /**
+     * Routes a group request to its coordinator shard, or refuses it if this broker is not the group's coordinator. See
+     * {@link CoordinatorRuntime#handle}.
+     */
     public CompletableFuture<GroupReply> handle(GroupRequest request, CompletableFuture<Void> gone) {
         return runtime.handle(request, gone);
     }
 
-    /** As {@link CoordinatorRuntime#handleAsOfNow}. */
+    /**
+     * Handles a group query, but never responds from a leader epoch older than the one in this broker's metadata. See
+     * {@link CoordinatorRuntime#handleAsOfNow}.
+     */
     public CompletableFuture<GroupReply> handleAsOfNow(GroupRequest request, CompletableFuture<Void> gone) {
         return runtime.handleAsOfNow(request, gone);
     }

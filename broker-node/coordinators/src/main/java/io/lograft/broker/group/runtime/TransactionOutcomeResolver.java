@@ -4,8 +4,8 @@ import io.lograft.broker.group.GroupTransaction;
 import java.util.function.Consumer;
 
 /**
- * Lets the group coordinator query the transaction coordinator for the outcome of a transaction. Called on a group
- * loop, so it must not block.
+ * Lets the group coordinator query the transaction coordinator for the outcome of a transaction. Called on an event
+ * loop of the group coordinator, so it must not block.
  */
 public interface TransactionOutcomeResolver {
     /** For a host without transaction coordinators: pending offsets wait for their markers. */

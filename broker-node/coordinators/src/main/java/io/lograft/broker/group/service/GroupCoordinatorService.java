@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The entry point to the group coordinator for all client protocols. It finds a group's coordinator, and passes
- * requests to the local shards. Thread-safe.
+ * requests to this broker's shards. Each shard serves the groups of one partition of {@code __consumer_offsets} while
+ * this broker leads that partition. Thread-safe.
  */
 public final class GroupCoordinatorService {
     private final GroupCoordinatorRuntime coordinators;
@@ -73,7 +74,10 @@ public final class GroupCoordinatorService {
         return afterBarrier(request, gone);
     }
 
-    /** As {@link #fetchOffsets}; the answer names the partitions whose offsets a transaction may still replace. */
+    /**
+     * Fetches a group's committed offsets, and reports the partitions whose offsets an open transaction may still
+     * replace.
+     */
     public CompletableFuture<GroupReply> fetchStableOffsets(
             GroupRequest.FetchStableOffsets request, CompletableFuture<Void> gone) {
         return afterBarrier(request, gone);

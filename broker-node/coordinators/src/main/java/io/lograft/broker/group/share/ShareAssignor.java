@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * Assigns partitions evenly to the members of a share group. Every partition gets a member, and every member a
- * partition. It is deterministic, so a new coordinator computes the same assignment without a record.
+ * partition. The assignment need not be stored, because it is deterministic: a new coordinator computes the same one.
  */
 final class ShareAssignor {
     private ShareAssignor() {}

@@ -37,11 +37,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A share group (KIP-932) in the group coordinator: the workers of a queue. The group epoch rises with each change of
- * members, subscriptions or their topics, and a member gets it with its next heartbeat. The group exists until it is
- * deleted.
+ * A share group (KIP-932), which Lograft calls a queue, in the group coordinator. The group epoch rises with each
+ * change of members, subscriptions or subscribed topics, and a member gets the new epoch with its next heartbeat. The
+ * group exists until it is deleted.
  *
- * <p>Owned by: the shard's loop.
+ * <p>Owned by: the event loop of its coordinator partition.
  */
 public final class ShareGroup implements Group {
     /** A change of the queue's state ends well within this time, or has failed. */

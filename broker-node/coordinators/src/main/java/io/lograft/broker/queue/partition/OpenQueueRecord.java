@@ -4,7 +4,10 @@ import io.lograft.broker.invariant.Check;
 import io.lograft.broker.queue.WorkerIsolation;
 import java.util.Comparator;
 
-/** The delivery state of a queue's record that has been scanned and is not finished. Its payload stays in the log. */
+/**
+ * The in-memory delivery state of one record that a queue (share group) has read from the log, and whose processing is
+ * not finished. The record's payload stays in the log.
+ */
 final class OpenQueueRecord {
     static final Comparator<OpenQueueRecord> BY_OFFSET = (one, other) -> Long.compare(one.offset, other.offset);
 

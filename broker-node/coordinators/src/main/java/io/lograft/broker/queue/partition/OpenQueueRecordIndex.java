@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Indexes a queue partition's open (unfinished) records by offset. It also indexes the ready ones, and counts each
- * state.
+ * Indexes by offset the records of one partition that a queue (share group) has read but not finished, called open
+ * records. It also indexes the records that are ready for delivery, and counts the records in each state.
  */
 final class OpenQueueRecordIndex implements OpenQueueRecordLookup {
     private final NavigableMap<Long, OpenQueueRecordPage> pages = new TreeMap<>();

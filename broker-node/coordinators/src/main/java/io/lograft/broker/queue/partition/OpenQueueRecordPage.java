@@ -37,7 +37,7 @@ final class OpenQueueRecordPage {
         return rows[slot / ROW][slot % ROW];
     }
 
-    /** Null empties the slot. */
+    /** Stores the record in an empty slot, or empties an occupied slot if the record is null. */
     void put(int slot, OpenQueueRecord record) {
         if (rows[slot / ROW] == null) {
             rows[slot / ROW] = new OpenQueueRecord[ROW];

@@ -19,9 +19,10 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Tracks a queue partition's failed records until they are in the dead-letter topic. Each is persisted as dying with a
- * producer sequence, written in sequence order, and then persisted as done. After a crash at any step, the topic
- * deduplicates the repeated write.
+ * Tracks a queue partition's failed records until they are in the dead-letter topic. A record is first assigned a
+ * producer sequence number, which is persisted in the queue's state. It is then written to the topic in sequence order,
+ * and finally persisted as done. A write that is repeated after a crash has the same sequence number, so the topic
+ * deduplicates it.
  */
 final class PendingDeadLetterTracker {
     private static final int LETTERS_BYTES_MAX = 256 << 10;

@@ -8,12 +8,13 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * Tracks which pages of a queue partition's state are not persisted yet. It numbers the changes, so that responses and
- * keys can wait for a write.
+ * Tracks which pages (fixed offset ranges) of a queue partition's delivery state are not persisted yet. Changes are
+ * numbered, so that a response, or the next delivery for a record key, can wait until a given change is written.
  *
- * <p>Pages changed by a scan are valid only together with each other and the header. So they all go into the next
- * write, and scanning stops while there are many. A page changed only by a settlement is independent, and may be left
- * for a later write. That bounds the size of a write.
+ * <p>Pages changed by scanning the log for new records are valid only together with each other and the state's header.
+ * So they all go into the next write, and scanning stops while there are many. A page changed only by a settlement,
+ * such as a worker's acknowledgement, is independent and may be left for a later write. These two rules bound the size
+ * of a write.
  */
 final class QueueDirtyPageTracker {
     private static final int SCANNED_PAGES_MAX = 128;

@@ -5,7 +5,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Orders a queue partition's records that are delayed, or back off before a retry, by due time. */
+/**
+ * Orders the waiting records of a queue (share group) in one partition by the time at which they may be delivered. A
+ * record waits because of a delivery delay, or a backoff before a retry.
+ */
 final class QueueDueTimeIndex {
     private final NavigableSet<OpenQueueRecord> records = new TreeSet<>(
             Comparator.<OpenQueueRecord>comparingLong(record -> record.dueMs).thenComparing(OpenQueueRecord.BY_OFFSET));

@@ -4,9 +4,9 @@ import io.lograft.broker.queue.QueueLeaseHolder;
 import java.util.PriorityQueue;
 
 /**
- * The unfinished records of one key, also called its lane, in a queue with per-key ordering. A few are open, which
- * means tracked in memory. If there are more, the key is <i>behind</i>: the rest are only counted, until a refill
- * rereads the log and opens them.
+ * The unfinished records with one key (the key's lane) in a queue that delivers each key's records in order. Only a few
+ * of these records are tracked in memory, and are called open. Any further ones are only counted, and the key is then
+ * <i>behind</i> until the queue rereads them from the log (a refill).
  */
 final class QueueKeyBacklog {
     static final long NOT_BEHIND = Long.MAX_VALUE;
@@ -64,7 +64,10 @@ final class QueueKeyBacklog {
         return isNext ? first : null;
     }
 
-    /** True if the first record has failed, so that more open ones would only take memory. */
+    /**
+     * Returns true if the key's first pending record has failed before, so that tracking more of its records would only
+     * take memory.
+     */
     boolean isStuck() {
         OpenQueueRecord first = pending.peek();
         return first != null && first.offset < searchFrom && first.attempts > 0;

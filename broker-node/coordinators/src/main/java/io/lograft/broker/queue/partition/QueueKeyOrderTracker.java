@@ -14,8 +14,10 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Enforces per-key ordering in a queue partition. At most one record of a key is READY: the lowest, and only while none
- * of the key's records is leased and its last acknowledgement is persisted.
+ * Enforces per-key ordering in a partition of a queue (share group). Of the unfinished records with one key, only the
+ * one with the lowest offset can be READY for delivery. It is READY only while no worker holds a record with that key,
+ * and the key's last acknowledgement is persisted. A record that its producer has delayed does not count until it is
+ * due.
  */
 final class QueueKeyOrderTracker {
     /** How many records of a key are open at most, delayed ones aside. */

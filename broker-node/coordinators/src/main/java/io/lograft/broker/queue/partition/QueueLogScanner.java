@@ -5,9 +5,9 @@ import io.lograft.broker.queue.QueueKeyHasher;
 import io.lograft.broker.queue.QueueScanSettings;
 
 /**
- * Reads a queue partition's log, and starts tracking ("opens") its records for delivery. The scan reads each batch
- * once, in order. A refill rereads the log for keys whose backlog was not kept in memory. Each call does a bounded
- * amount of work.
+ * Reads a partition's log for a queue (share group), and starts tracking ("opens") the records for delivery. The main
+ * scan reads each batch once, in order. If the waiting records of a key were not all kept in memory, a second read (a
+ * refill) finds them later. Each call does a bounded amount of work.
  */
 final class QueueLogScanner {
     /** Records and batches that one call looks at, apart from the rest of the last batch. */

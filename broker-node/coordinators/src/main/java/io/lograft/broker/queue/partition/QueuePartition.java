@@ -34,11 +34,11 @@ import java.util.function.Predicate;
 
 /**
  * The state machine of one queue partition at its leader, like Kafka's {@code SharePartition}. It decides which worker
- * gets which record, and what is persisted.
+ * (share consumer) gets which record, and what is persisted.
  *
- * <p>Its shell calls {@link #tick} before anything else that happens at a new time. Afterwards it takes a
- * {@link #beginWrite write} if one is due, and the {@link #nextDeadLetters dead letters}. Pure, and owned by one
- * thread.
+ * <p>Whenever time has advanced, the caller must call {@link #tick} before any other method. After its calls, the
+ * caller collects the I/O to perform: a {@link #beginWrite state write} if one is due, and the {@link #nextDeadLetters
+ * dead letters}. Pure, and owned by one thread.
  */
 public final class QueuePartition {
     private static final int WRITE_BYTES = 1 << 20;
@@ -161,7 +161,9 @@ public final class QueuePartition {
         return room > 0 && prepareRecords(room, time.wallMs()) ? Math.min(room, unfinished.readyCount()) : 0;
     }
 
-    /** True if the last search for records stopped only to let other work run, and should be repeated at once. */
+    /**
+     * Returns true if the last search for records stopped only to let other work run, and should be repeated at once.
+     */
     public boolean isCutShort() {
         return isCutShort;
     }
@@ -266,7 +268,10 @@ public final class QueuePartition {
         return changes.isUrgent();
     }
 
-    /** True if a write would save a later leader some scanning. */
+    /**
+     * Returns true if the queue's state has unwritten changes. Writing them would save a later leader some scanning of
+     * the log.
+     */
     public boolean hasChanges() {
         return !changes.isEmpty();
     }

@@ -2,8 +2,8 @@ package io.lograft.broker.queue.partition;
 
 /**
  * Handles topic retention for a queue partition: dead-letters unfinished records that are about to be deleted, and
- * counts those below the log start as expired. A leased record is left to its worker, and is counted only if it comes
- * back.
+ * counts those below the log start as expired. A record that a consumer currently holds is left alone, and counts as
+ * expired only if it returns to the queue.
  */
 final class QueueRecordExpirer {
     /** Each dying record is stored with its reason, so only this many die at a time. */

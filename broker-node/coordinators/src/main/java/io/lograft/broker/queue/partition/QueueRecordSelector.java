@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Selects the records that a queue partition leases to a worker in one {@link QueueLeaseGrant}, lowest offset first.
+ * Selects the records that a partition of a queue (share group) leases to a worker in one {@link QueueLeaseGrant},
+ * lowest offset first.
  *
- * <p>A record that crashes its worker also fails the records leased with it. So once half of the attempts are used, the
- * group size halves with each attempt, and the last attempt is delivered alone. If the previous attempt was lost with
- * its worker, a worker that runs several grants at once must also be idle. See {@link WorkerIsolation}.
+ * <p>A record that crashes its worker also fails the records leased with it. So once a record has used half of its
+ * delivery attempts, each further attempt halves the size of its grant, and on the last attempt it is delivered alone.
+ * If the attempt before the last ended with the loss of a worker, a worker that can process several grants at once gets
+ * the last attempt only while idle. See {@link WorkerIsolation}.
  */
 final class QueueRecordSelector {
     private final QueueLog log;

@@ -20,7 +20,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies workers' settlements to a queue partition, and takes records back when a lease expires or a worker leaves.
+ * Applies the settlements (acknowledge, retry, reject or release) and lease renewals that a queue's workers send for
+ * one partition. It also takes records back when a worker's lease on them expires, or the worker leaves.
  */
 final class QueueSettlementHandler {
     private static final int REASON_CHARS_MAX = 200;

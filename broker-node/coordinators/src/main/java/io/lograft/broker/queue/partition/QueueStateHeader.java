@@ -5,13 +5,13 @@ import io.lograft.model.Isolation;
 import java.nio.ByteBuffer;
 
 /**
- * The header of a queue partition's persisted state: its scan position, settings and counters. The unfinished records
- * are stored in pages.
+ * The header of the state that a queue (share group) persists for one partition: how far it has read the log, its
+ * settings and its counters. The state of the unfinished records is stored separately, in pages.
  *
  * @param next how far the log was scanned
  * @param lastEpoch the leader epoch of the last batch that was scanned, or -1
- * @param lastSequence of the dead letters
- * @param deadLetterPartition the partition of their topic that dead letters are written to, or -1
+ * @param lastSequence the last sequence number used for dead letters
+ * @param deadLetterPartition the partition of the dead-letter topic to write to, or -1
  */
 public record QueueStateHeader(
         long next,

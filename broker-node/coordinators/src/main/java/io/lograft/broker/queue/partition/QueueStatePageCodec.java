@@ -7,8 +7,9 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * Encodes and decodes one page of a queue partition's persisted state: its open records, and the keys whose unopened
- * backlog starts in the page. Leases are not persisted.
+ * Encodes and decodes one page (a fixed offset range) of a queue partition's persisted delivery state. A page holds the
+ * state of each unfinished record that is tracked individually, and the record keys whose backlog of untracked records
+ * starts in that range. Workers' leases on records are not persisted.
  */
 final class QueueStatePageCodec {
     static final byte VERSION = 1;

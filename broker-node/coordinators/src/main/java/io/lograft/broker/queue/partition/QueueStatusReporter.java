@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Computes a queue partition's status for operators, and lists the records that block others. Visits all open records.
+ * Computes a queue partition's status for operators, and lists the records that block others. It iterates over all
+ * unfinished records that the partition tracks.
  */
 final class QueueStatusReporter {
     private static final int BLOCKING_RECORDS_MAX = 20;

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Makes a queue's finished records deliverable again, for a redrive. Their batches may be in remote storage, and need
- * not fit into memory together. So each attempt requests all missing batches, and caches what it learned for the next
- * attempt.
+ * Makes a queue's finished records, usually dead-lettered ones, deliverable again (a redrive). The records must first
+ * be looked up in the log, but their batches may be in remote storage, and may not fit into memory together. So this
+ * can take several attempts: each requests the batches that are still missing, and caches its lookups for the next.
  */
 final class RedriveRecordReopener {
     /** The result of looking up a record in the log. */

@@ -5,7 +5,10 @@ import io.lograft.broker.queue.ParsedDeadLetter;
 import io.lograft.model.TopicId;
 import java.util.Optional;
 
-/** Resolves the source topic that a dead letter names, against one version of the metadata. */
+/**
+ * Finds the topic that a record in a queue's dead-letter topic originally came from, in one snapshot of the cluster
+ * metadata.
+ */
 public interface DeadLetterSourceResolver {
     /** {@code isDeleted} is true for a topic that is deleted, but can still be restored. */
     record Source(TopicId id, int partitionCount, boolean isDeleted) {}

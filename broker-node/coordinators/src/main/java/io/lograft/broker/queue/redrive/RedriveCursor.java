@@ -7,12 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where the next call of the same redrive continues. Losing it loses nothing: a new redrive begins at the stored
+ * The position in the dead-letter topic at which the next request of a redrive continues. A redrive offers a queue's
+ * dead letters to its workers again. Losing the cursor is harmless, because a new redrive begins at the stored
  * positions.
  *
- * @param next empty if the partition is not begun
- * @param endOffset -1 if the partition is not begun
- * @param waiting the deleted topics whose letters in this partition were postponed
+ * @param next the next dead letter to read; empty if the redrive has not begun this partition
+ * @param endOffset where the redrive of this partition stops; -1 if it has not begun
+ * @param waiting the deleted topics whose dead letters in this partition were postponed
  */
 public record RedriveCursor(
         PartitionId deadLetterPartition, Optional<DeadLetterPosition> next, long endOffset, Set<TopicId> waiting) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The result of a {@link RedriveStep}, which drives a dead-letter redrive forward. Any step may result in
- * {@link Failed}.
+ * The result of one {@link RedriveStep} of a redrive, which offers a queue's dead-lettered records to its workers
+ * again. Any step may result in {@link Failed}.
  */
 public sealed interface RedriveEvent {
     /**

@@ -3,12 +3,13 @@ package io.lograft.broker.queue.redrive;
 import java.util.Optional;
 
 /**
- * The result of one call of a dead-letter redrive. The counts are valid even after a failure.
+ * The result of one call of a redrive, which delivers a queue's dead-lettered records again. The counts are valid even
+ * after a failure.
  *
- * @param resume empty if the redrive is complete, or is selective
- * @param offered dead letters whose record is ready again
- * @param skipped dead letters whose record is gone, or is unfinished
- * @param postponed dead letters whose topic is deleted, but can be restored
+ * @param resume where the next call continues; empty if the redrive is complete, or covers only selected records
+ * @param offered the dead letters whose original record is ready for delivery again
+ * @param skipped the dead letters whose original record is gone, or is still unfinished in the queue
+ * @param postponed the dead letters whose source topic is deleted, but can be restored
  */
 public record RedriveOutcome(
         Optional<RedriveEvent.Failed> failure,

@@ -1,8 +1,9 @@
 package io.lograft.broker.queue.redrive;
 
 /**
- * The pure state machine for one call of a redrive, of all dead letters or of selected ones. It returns each step, and
- * takes its result.
+ * The I/O-free state machine of one redrive request, which offers all or selected dead-lettered records of a queue
+ * (share group) to its consumers again. It returns one step at a time; the caller executes the step, and passes the
+ * result back.
  */
 public interface RedriveProcedure {
     RedriveStep begin();

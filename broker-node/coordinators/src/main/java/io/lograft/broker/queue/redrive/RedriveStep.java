@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The next I/O action that a {@link RedriveProcedure} requests from its shell. Each step is safe to repeat. */
+/**
+ * The next I/O action of a redrive, which delivers a queue's dead-lettered records again. {@link RedriveProcedure}
+ * chooses the step, and its caller carries it out. Each step is safe to repeat.
+ */
 public sealed interface RedriveStep {
     /** Loads the progress of earlier redrives. Results in {@link RedriveEvent.Positions}. */
     record LoadPositions() implements RedriveStep {}

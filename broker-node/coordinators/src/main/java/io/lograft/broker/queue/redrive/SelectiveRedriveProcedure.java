@@ -17,12 +17,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Redrives the dead letters that a user has selected by offset. It reads all of them first, so that a wrong offset
- * changes nothing, and then offers them to their source partitions.
+ * Redrives the dead letters that a user has selected by offset: offers their original records to the consumers of the
+ * queue (share group) again. It first reads all selected dead letters, so that a wrong offset changes nothing, and then
+ * passes each to its source partition.
  *
- * <p>The queue's redrive position does not move, because the dead letters in between are still pending. Instead each
- * partition persists the selected positions together with the reopened records. So the call can be retried after any
- * failure, and a later {@link DeadLetterRedrive} skips these dead letters.
+ * <p>The queue's redrive position in the dead-letter topic does not advance, because the unselected dead letters are
+ * still pending. Instead each source partition persists which dead letters were selected, together with the records
+ * that it offers again. So the call can be retried after any failure, and a later {@link DeadLetterRedrive} skips these
+ * dead letters.
  */
 public final class SelectiveRedriveProcedure implements RedriveProcedure {
     /** The most dead letters in one call. */

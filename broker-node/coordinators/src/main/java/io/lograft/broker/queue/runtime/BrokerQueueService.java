@@ -49,7 +49,7 @@ import java.util.function.Supplier;
 
 /**
  * Wires up a broker's support for queues (share groups): the partition leaders' side, the state store and the
- * inter-broker service. It is their single entry point for the client protocols. Thread-safe.
+ * inter-broker service. All client protocols reach queues through this class. Thread-safe.
  */
 public final class BrokerQueueService implements QueueOperations {
     private static final long METRICS_WITHIN_MS = 1_000;

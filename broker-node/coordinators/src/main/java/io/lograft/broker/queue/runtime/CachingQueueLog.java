@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * Reads a partition's log for a queue, and caches recent batches, so that each is read and decoded once however many
- * workers share it.
+ * workers get records from that batch.
  *
  * <p>Owned by: the queue's loop.
  */

@@ -26,7 +26,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Executes the steps of a dead-letter redrive by sending requests to the responsible brokers. Thread-safe. */
+/**
+ * Executes the steps of a redrive, which offers a queue's dead-lettered records to its consumers again. It sends each
+ * step as a request to the responsible broker. Thread-safe.
+ */
 record ClusterRedriveStepExecutor(
         QueueContext context, String queue, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group)
         implements RedriveStepExecutor {

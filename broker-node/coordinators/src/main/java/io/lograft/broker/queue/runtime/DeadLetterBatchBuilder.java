@@ -17,7 +17,8 @@ import java.util.Optional;
  * Builds the batches that one queue partition writes to its dead-letter topic. A dead letter has the original key,
  * value and headers, followed by the {@link DeadLetterHeaders}.
  *
- * @param producerId the same for all leaders, and different after a reset
+ * @param producerId the producer id in the batches. It stays the same across leader changes, and changes when the queue
+ *     is reset
  */
 record DeadLetterBatchBuilder(String queue, TopicPartition source, TopicId topicId, long producerId) {
     /** How much of the original record goes into its dead letter. */

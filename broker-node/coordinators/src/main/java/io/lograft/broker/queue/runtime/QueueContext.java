@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
- * The dependencies that all queues of a broker share.
+ * The dependencies that all queues (share groups) on a broker have in common.
  *
- * @param schedulers by the name of their queue; each entry is used and changed only on that queue's loop
+ * @param schedulers each queue's scheduler, by queue name; an entry is used and changed only on that queue's event loop
  */
 record QueueContext(
         Supplier<ClusterImage> image,

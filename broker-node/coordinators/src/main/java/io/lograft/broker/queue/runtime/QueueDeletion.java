@@ -18,8 +18,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Deletes a queue's persisted state, including that for deleted topics, which a restore would otherwise bring back. The
- * topic names are unregistered last, so that a failed deletion can be retried. Thread-safe.
+ * Deletes a queue's persisted state. This includes the state for deleted topics, which would otherwise return when such
+ * a topic is restored. The queue's list of topic names is removed last, so that a failed deletion can be retried.
+ * Thread-safe.
  */
 record QueueDeletion(QueueContext context, String queue) {
     private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();

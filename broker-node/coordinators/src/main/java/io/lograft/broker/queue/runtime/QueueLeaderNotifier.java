@@ -7,8 +7,9 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueLogKey;
 
 /**
- * Notifies partition leaders, on behalf of the queue state store, that a queue reads their partition. They then load
- * it, so that a queue without workers still reports metrics and writes its dead letters. Thread-safe.
+ * Notifies a partition's leader, on behalf of the queue state store, that a queue (share group) reads the partition.
+ * The leader then loads the queue's state, so that even a queue without consumers reports metrics and writes to its
+ * dead-letter topic. Thread-safe.
  */
 record QueueLeaderNotifier(QueueContext context) implements QueueStateShard.PartitionLeaders {
     @Override

@@ -6,7 +6,7 @@ import io.lograft.broker.queue.QueueStatus;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 
-/** The metrics of the queues that this broker has loaded. */
+/** Formats the metrics of the queue (share group) partitions that this broker leads. */
 public final class QueueMetrics {
     /** One partition of a queue. */
     public record Sample(String queue, TopicPartition partition, QueueStatus status) {}

@@ -23,10 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lifecycle of a queue partition on this broker during one leader epoch. It loads the {@link QueuePartitionRuntime}
- * on demand, and may unload it when idle. It ends with the epoch, or when the state store fences it, and then drops all
- * timers and pending responses. After a failed load it refuses calls briefly and then ends, so that the next call loads
- * again.
+ * Manages one partition of a queue (share group) while this broker leads it, for one leader epoch. It loads the
+ * {@link QueuePartitionRuntime} on demand, and may unload an idle one.
+ *
+ * <p>An instance ends when the epoch ends or the queue state store fences this leader, and then drops all timers and
+ * pending responses. After a failed load it refuses calls briefly and then ends too, so that the next call retries the
+ * load.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -206,7 +208,7 @@ final class QueuePartitionLeadership {
         return hasEnded;
     }
 
-    /** True while the replica is still here, and leads in this epoch. */
+    /** Returns true if this broker still hosts the replica, and leads the partition in the same leader epoch. */
     private boolean isStillLeader() {
         ReplicaReadView view = partition.view();
         return view.isLeader()

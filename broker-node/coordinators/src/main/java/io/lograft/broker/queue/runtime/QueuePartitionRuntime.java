@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Does the I/O for a {@link QueuePartition}: reads the log, persists its changes, and writes its dead letters. It
- * exists while the state is loaded.
+ * Does the I/O for a {@link QueuePartition}, the delivery state of a queue (share group) in one partition. It reads the
+ * log, persists state changes, and writes failed records to the dead-letter topic. It exists while that state is
+ * loaded.
  *
  * <p>Owned by: the queue's loop.
  */

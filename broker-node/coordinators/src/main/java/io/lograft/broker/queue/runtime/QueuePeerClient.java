@@ -20,8 +20,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends a request about a queue to the responsible broker: a partition's leader, or the leader of the state store.
- * Local requests bypass the network. The futures always complete, and never exceptionally. Thread-safe.
+ * Sends a request about a queue to the responsible broker: a partition's leader, or the leader of the partition that
+ * stores the queue's state. Local requests bypass the network. The futures always complete, and never exceptionally.
+ * Thread-safe.
  */
 final class QueuePeerClient {
 

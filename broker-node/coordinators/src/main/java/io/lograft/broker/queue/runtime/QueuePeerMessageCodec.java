@@ -76,7 +76,7 @@ final class QueuePeerMessageCodec {
         return message.setKind(kind).build();
     }
 
-    /** Empty for a kind that this version does not know. */
+    /** Decodes an admin command, or returns empty if this version does not know its kind. */
     static Optional<QueueAdminCommand> command(QueuePeerCommand message) {
         Optional<ByteBuffer> key = key(message.hasKey(), message.getKey());
         return Optional.ofNullable(

@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays retention on a partition until its queues have dead-lettered the expired records that they have not finished.
- * A new leader does not know which queues read the partition, so it polls all that have a dead-letter topic. The delay
- * is bounded, because retention protects the disk.
+ * Delays retention on a partition until the queues that read it have written their expired, unfinished records to their
+ * dead-letter topics. A new leader does not know which queues read the partition, so it polls every queue that is
+ * configured to dead-letter expired records. The delay is bounded, because retention keeps the disk from filling.
  *
- * <p>Owned by: one of the queues' loops, but for the methods of {@link RetentionHold}.
+ * <p>Owned by: one of the event loops that run queues, except for the methods of {@link RetentionHold}.
  */
 final class QueueRetentionHold implements RetentionHold {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRetentionHold.class);

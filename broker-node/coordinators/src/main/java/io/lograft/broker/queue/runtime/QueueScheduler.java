@@ -20,11 +20,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Drives one queue on this broker in rounds. Each round expires leases, serves waiting workers and starts writes, for
- * all partitions led here. Every event requests a round, and one round covers all events of a loop iteration, so a busy
- * queue batches its writes. It exists only while it has partitions or waiting workers.
+ * Schedules the work of one queue (share group) for all partitions that this broker leads. It works in rounds: each
+ * expires acquisition locks (leases), serves waiting consumers and starts writes. All events of one event loop
+ * iteration trigger a single round, so a busy queue batches its writes. A scheduler exists only while it has partitions
+ * or waiting consumers.
  *
- * <p>Owned by: the queue's loop, but for {@link #execute} and {@link #wake}.
+ * <p>Owned by: the queue's loop, except for {@link #execute} and {@link #wake}.
  */
 final class QueueScheduler {
     /** Also bounds how late a jump of the wall clock is noticed. */

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/** Finds the settings of a queue: the group's own value, else this broker's, else the default. Immutable. */
+/**
+ * Finds the settings of a queue (share group): the value set for the queue, else this broker's value, else the default.
+ * Immutable.
+ */
 public final class QueueSettingsResolver {
     private final Function<Setting<?>, Optional<String>> ofBroker;
 
@@ -78,7 +81,9 @@ public final class QueueSettingsResolver {
         };
     }
 
-    /** False if the user who chose the queue's dead-letter topic may not read this topic. */
+    /**
+     * Returns false if the user who chose the queue's dead-letter topic may not read the source topic {@code topic}.
+     */
     boolean allowsDeadLettersFrom(ClusterImage image, String queue, String topic) {
         String chooser = of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER);
         return chooser.isEmpty() || mayRead.test(chooser, topic);

@@ -26,13 +26,14 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Loads the state of a queue's partition, or starts it. The steps:
+ * Loads the persisted delivery state of one partition of a queue (share group), or initializes the state if there is
+ * none. The steps:
  *
  * <ol>
- *   <li>Wait until the leader knows the end of its log.
- *   <li>Load, which fences all former leaders, and read the pages.
- *   <li>Find where the log has been cut, if there is state. Otherwise find the first offset and store it, so that a
- *       failover skips nothing.
+ *   <li>Wait until the partition's leader knows its log end offset.
+ *   <li>Request the state from the state store, which fences all former leaders, and read it page by page.
+ *   <li>If there is state, find out where the log has been truncated since. Otherwise find the queue's start offset and
+ *       store it, so that a failover skips no records.
  * </ol>
  *
  * <p>Owned by: the queue's loop.
@@ -44,9 +45,9 @@ final class QueueStateLoader {
     private static final long STEP_TIMEOUT_MS = 5_000;
 
     /**
-     * What was loaded.
+     * The stored state of a queue partition, as its new leader has loaded it.
      *
-     * @param cutOffset the scanned records from here on are no longer in the log
+     * @param cutOffset the offset from which previously scanned records are no longer in the log
      * @param isTakenOver true if a former leader's workers may still hold records
      */
     record Loaded(

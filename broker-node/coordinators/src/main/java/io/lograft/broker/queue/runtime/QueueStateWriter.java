@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
  * them. A write with an unknown outcome is resent unchanged.
  *
  * <p>An accepted write also proves leadership: no later leader had loaded the state when the write began. Without a
- * recent proof, a paused or isolated leader would lease records that its successor has finished.
+ * recent proof, a paused or isolated leader would hand out records that its successor has finished.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -65,7 +65,10 @@ final class QueueStateWriter {
         }
     }
 
-    /** True if no later leader can have leased or confirmed anything yet. */
+    /**
+     * Returns true while it is certain that no newer partition leader has leased a record or confirmed anything to a
+     * consumer.
+     */
     boolean isLeadershipProven(long nowMs) {
         return nowMs < provenUntilMs;
     }

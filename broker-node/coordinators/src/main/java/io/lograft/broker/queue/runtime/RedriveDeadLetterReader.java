@@ -27,7 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Reads the next dead letters of a queue for a redrive, at the leader of their partition.
+ * Reads the next records from a queue's dead-letter topic, so that they can be delivered again (a redrive). It runs at
+ * the leader of the dead-letter partition.
  *
  * <p>Owned by: the queue's loop.
  */

@@ -6,9 +6,11 @@ import io.lograft.model.PartitionId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and commits the offsets of the consumer group {@code QUEUE.redrive}, where a client-driven redrive keeps its
- * position. A broker-driven redrive honours that position, and copies its own there, which also carries it to a mirror.
- * The futures never fail.
+ * Reads and commits the offsets of the consumer group {@code QUEUE.redrive}. They record how far a queue's dead letters
+ * have been redriven, that is, offered to the workers again.
+ *
+ * <p>A redrive run by a client keeps its position in this group. A redrive run by a broker honours the group's position
+ * and also commits to the group, so that mirrors copy the position too. The returned futures never fail.
  */
 public interface RedriveGroupOffsetStore {
     /** Returns {@link RedriveEvent.Positions} with only the group's offsets, or a failure. */

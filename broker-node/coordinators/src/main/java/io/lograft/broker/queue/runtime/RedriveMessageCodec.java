@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/** Converts a redrive's dead letters and cursor to and from protobuf messages. */
+/**
+ * Converts the data of a redrive, which offers a queue's dead letters to its workers again, to and from protobuf: the
+ * dead letters, and the cursor that records the progress.
+ */
 public final class RedriveMessageCodec {
     private RedriveMessageCodec() {}
 
@@ -76,7 +79,10 @@ public final class RedriveMessageCodec {
         return message.build().toByteString();
     }
 
-    /** Empty for no bytes. Throws IllegalArgumentException for bytes that {@link #encode} did not make. */
+    /**
+     * Decodes a cursor, or returns empty if there are no bytes. Throws IllegalArgumentException for bytes that
+     * {@link #encode} did not produce.
+     */
     public static Optional<RedriveCursor> decode(ByteString bytes) {
         if (bytes.isEmpty()) {
             return Optional.empty();

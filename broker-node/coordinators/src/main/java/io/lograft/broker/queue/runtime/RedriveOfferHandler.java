@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles a redrive's request to reopen the records of dead letters, at the leader of their source partition. It
- * responds once the outcome is persisted.
+ * Handles a request to make a queue's dead-lettered records deliverable again (a redrive). It runs at the leader of the
+ * partition that has the original records, and responds once the outcome is persisted.
  *
  * <p>Owned by: the queue's loop.
  */

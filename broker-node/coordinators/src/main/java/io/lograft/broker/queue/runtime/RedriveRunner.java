@@ -7,9 +7,10 @@ import io.lograft.broker.queue.redrive.RedriveStep;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Drives a {@link RedriveProcedure}, one step at a time.
+ * Runs a redrive, which delivers a queue's dead-lettered records again, by carrying out the steps of a
+ * {@link RedriveProcedure} one at a time.
  *
- * <p>Owned by: its loop.
+ * <p>Owned by: the event loop on which it runs.
  */
 public record RedriveRunner(RedriveProcedure core, RedriveStepExecutor steps, EventLoop loop) {
     /** Starts the redrive. Callable from any thread. The future never fails. */

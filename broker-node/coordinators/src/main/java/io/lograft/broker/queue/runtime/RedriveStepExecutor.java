@@ -4,7 +4,10 @@ import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.redrive.RedriveStep;
 import java.util.concurrent.CompletableFuture;
 
-/** Carries out the steps of one queue's redrive. The futures never fail. */
+/**
+ * Carries out the steps of one queue's redrive, which offers dead-lettered records to the queue's workers again. The
+ * returned futures never fail.
+ */
 public interface RedriveStepExecutor {
     CompletableFuture<RedriveEvent> run(RedriveStep step);
 }

@@ -6,11 +6,11 @@ import io.lograft.broker.queue.partition.QueuePartition;
 import io.lograft.broker.replica.runtime.ReplicaReadView;
 
 /**
- * Extrapolates the metrics of an idle queue partition whose state was unloaded from memory. It has no workers, so its
- * backlog only grows and ages.
+ * Extrapolates the metrics of an idle queue partition whose state was unloaded from memory. Such a partition has no
+ * consumers, so its backlog only grows and ages.
  *
- * @param highWatermark of the log when it was unloaded
- * @param nextDueInMs from then until its next record is due; Long.MAX_VALUE for never
+ * @param highWatermark the log's high watermark when the state was unloaded
+ * @param nextDueInMs the time from the unloading until the next record is due; Long.MAX_VALUE for never
  */
 record UnloadedQueueStatus(QueueStatus last, long atMs, long highWatermark, long nextDueInMs) {
 
@@ -19,7 +19,10 @@ record UnloadedQueueStatus(QueueStatus last, long atMs, long highWatermark, long
                 core.status("", time), time.nowMs(), view.highWatermark(), core.nextEventInMs(time));
     }
 
-    /** True if only the state can tell the age: the oldest record is deleted, or none waited and one may wait now. */
+    /**
+     * Returns true if the queue's state must be loaded to know the age of the oldest waiting record. That is so if that
+     * record has been deleted, or if no record was waiting and one may be now.
+     */
     boolean isOutdated(ReplicaReadView view, QueueClockReading time) {
         boolean mayWait = view.highWatermark() > highWatermark || time.nowMs() - atMs >= nextDueInMs;
         return view.logStartOffset() > last.startOffset() || (last.oldestAgeMs() == 0 && mayWait);

@@ -23,11 +23,11 @@ import java.util.function.Supplier;
 
 /**
  * Authorizes the choice of a queue's dead-letter topic, and prepares that topic. Every change of a group's settings
- * passes through it, in both protocols.
+ * passes through this class, over gRPC and Kafka's protocol.
  *
- * <p>The broker copies the queue's records into that topic, so the user must be allowed to read the queue's topics and
- * to write to it. The user is stored with the choice, and must also be allowed to read topics that the queue gains
- * later. Thread-safe.
+ * <p>The broker copies the queue's records into the dead-letter topic, so the user who chooses that topic needs
+ * permission to write to it, and to read the queue's topics. The user is stored with the choice, and must also be
+ * allowed to read topics that the queue gains later. Thread-safe.
  */
 public record DeadLetterTopicAuthorizer(DeadLetterTopicProvisioner topics, QueueOperations queues) {
     private static final String TOPIC_KEY = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();

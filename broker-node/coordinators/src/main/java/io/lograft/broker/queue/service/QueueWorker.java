@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One session of a queue's member with this broker, for the partitions that the broker leads. Calls take effect in their
- * order. No future completes exceptionally; they complete on the queue's loop, which must not be blocked. Safe for use
- * by several threads.
+ * The broker's side of one session with a queue worker (a share group member), through which the worker acquires and
+ * acknowledges records of the partitions that this broker leads. Calls take effect in order. The returned futures never
+ * fail. They complete on the queue's loop, which must not be blocked. Thread-safe.
  */
 public interface QueueWorker {
 

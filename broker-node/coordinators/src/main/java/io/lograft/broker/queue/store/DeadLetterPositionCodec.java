@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Converts positions in dead-letter partitions, and redrive progress, to and from protobuf messages. */
+/**
+ * Converts positions in dead-letter partitions, and the progress of a redrive (the redelivery of a queue's dead
+ * letters), to and from protobuf messages.
+ */
 public final class DeadLetterPositionCodec {
     private DeadLetterPositionCodec() {}
 

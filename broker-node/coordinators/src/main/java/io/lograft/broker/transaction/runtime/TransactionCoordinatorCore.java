@@ -24,8 +24,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Adapts the pure {@link TransactionShard} to the coordinator runtime: encodes its records, and carries out its
- * effects. Owned by: the shard's loop.
+ * Adapts {@link TransactionShard}, the pure state machine for one partition of the transaction state topic, to the
+ * coordinator runtime. It encodes the state machine's records and carries out its effects. Owned by: the event loop
+ * that runs the state machine.
  */
 public final class TransactionCoordinatorCore implements CoordinatorCore<TransactionRequest, TransactionReply> {
     /** How the runtime routes and refuses the requests of transactions. */

@@ -16,8 +16,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 
 /**
- * Lists transactional ids in steps, each of which reads one slice from every shard. Full scans are throttled: one step
- * runs at a time, and each user has one scan running. Indexed listings do not wait for them. Thread-safe.
+ * Lists transactional ids in steps, each of which reads one page of ids from every transaction coordinator partition
+ * that this broker leads. Listings that must scan all ids are throttled: one step runs at a time, and each user runs
+ * one scan at a time. Listings that can use an index do not wait for scans. Thread-safe.
  */
 final class TransactionLister {
     static final int LISTED_MAX = 100_000;

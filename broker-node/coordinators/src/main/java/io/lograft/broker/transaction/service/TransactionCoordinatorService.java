@@ -37,9 +37,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The entry point to transactions for all client protocols. Requests about a transactional id must reach its
- * coordinator, which {@link #find} returns; other brokers refuse them with NOT_COORDINATOR. The fronts check
- * permissions. The futures do not fail unless a method says so. Thread-safe.
+ * The entry point to the transaction coordinator for all client protocols. Requests about a transactional id must reach
+ * its coordinator, which {@link #find} returns; other brokers refuse them with NOT_COORDINATOR. The calling protocol
+ * handlers check permissions. The returned futures do not fail unless a method says so. Thread-safe.
  */
 public final class TransactionCoordinatorService {
     private final TransactionCoordinatorRuntime coordinators;
@@ -77,7 +77,7 @@ public final class TransactionCoordinatorService {
         this.image = image;
     }
 
-    /** False until the cluster has the metadata version that transactions need. */
+    /** Returns true once the cluster has the metadata version that transactions need. */
     public boolean isAvailable() {
         return InternalTopic.TRANSACTIONS.isReservedIn(image.get().metadataVersion());
     }

@@ -55,7 +55,10 @@ final class Inputs {
         return new AssignorInput(all, read);
     }
 
-    /** The same with holdings spread at random, some of them of topics that the member reads no more. */
+    /**
+     * Returns a copy of the input with random current assignments, some of them of topics to which the member no longer
+     * subscribes.
+     */
     static AssignorInput withRandomHoldings(Random random, AssignorInput input) {
         List<PartitionId> partitions = new ArrayList<>();
         input.partitionCounts().forEach((topic, count) -> {
@@ -74,7 +77,7 @@ final class Inputs {
         return holding(input, held);
     }
 
-    /** The same with these holdings. */
+    /** Returns a copy of the input in which the members currently own the given partitions. */
     static AssignorInput holding(AssignorInput input, SortedMap<String, SortedSet<PartitionId>> held) {
         SortedMap<String, AssignorInput.Member> members = new TreeMap<>();
         input.members()

@@ -72,7 +72,7 @@ public final class KerberosAcceptor {
                 .toList();
     }
 
-    /** True if a client that connects by this host name can get a ticket that the broker accepts. */
+    /** Returns true if a client that connects by this host name can get a Kerberos ticket that the broker accepts. */
     public boolean hasKeyFor(String host) {
         return servicePrincipalsIn(keytab).stream().anyMatch(principal -> principal.isAt(host));
     }

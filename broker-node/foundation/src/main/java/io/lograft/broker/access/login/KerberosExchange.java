@@ -23,7 +23,7 @@ import javax.security.sasl.SaslServer;
  * The server side of one SASL GSSAPI (Kerberos) exchange, as in RFC 4752, using the JDK.
  *
  * <p>The client sends its ticket, an empty message, and its choice of protection. The Kafka protocol wraps no later
- * traffic, so only authentication is offered. The steps run in order on the broker's password worker.
+ * traffic, so only authentication is offered. The steps run in order on the broker's worker thread for password checks.
  */
 final class KerberosExchange implements SaslExchange {
     private final KerberosAcceptor kerberos;

@@ -65,7 +65,7 @@ public final class SaslMechanisms {
                 .toList();
     }
 
-    /** True for a mechanism whose messages contain the password or the token itself. */
+    /** Returns whether the SASL mechanism's messages contain the password or the token itself. */
     public static boolean sendsSecret(String mechanism) {
         return mechanism.equals(PLAIN) || mechanism.equals(OAUTHBEARER);
     }

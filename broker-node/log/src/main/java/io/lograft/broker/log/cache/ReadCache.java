@@ -17,11 +17,12 @@ import java.util.function.LongSupplier;
  * Caches batches read from segment files, so that their readers share one disk read and one verification. The batches
  * are stored in off-heap blocks, which sockets send without copying.
  *
- * <p>Nothing is ever invalidated. Batches are keyed by their <i>origin</i>, and a reader must use a new origin once the
- * same offsets may hold other bytes. Unused entries are eventually overwritten.
+ * <p>Nothing is ever invalidated. Instead, the cache key includes an <i>origin</i>, a token by which the reader
+ * identifies the data that it reads. A reader must use a new origin once the same offsets may hold other bytes. Unused
+ * entries are eventually overwritten.
  *
- * <p>A block is overwritten only while no {@link Loan} holds it, least recently used first. If all are held, a read
- * allocates heap memory, so no reader waits for another. Thread-safe.
+ * <p>The least recently used block is overwritten first, but never while a reader pins it with a {@link Loan}. If all
+ * blocks are pinned, a read allocates heap memory, so no reader waits for another. Thread-safe.
  */
 public final class ReadCache {
     /** Kafka's clients and the SDK ask for so much of a partition by default. */
@@ -71,7 +72,10 @@ public final class ReadCache {
         this.clockMs = clockMs;
     }
 
-    /** For a reader that keeps what it has read. Each read gets memory of its own, so the loan need not be closed. */
+    /**
+     * Returns a loan for a reader that keeps the bytes that it has read. Each read gets its own memory, so the loan
+     * need not be closed.
+     */
     public static Loan unshared() {
         return NONE.loan();
     }

@@ -21,12 +21,12 @@ import java.util.Optional;
  * tombstone is kept until the delete horizon, which its first compaction writes into its batch. A batch that cannot be
  * decoded is left unchanged.
  *
- * <p>Committed records are cleaned like any others, and aborted ones are removed. A marker acts as its transaction's
- * tombstone: it gets a horizon once no batch of the transaction is left.
+ * <p>Committed records are cleaned like any others, and aborted ones are removed. A commit or abort marker acts as its
+ * transaction's tombstone: it gets a delete horizon once no batch of the transaction is left.
  *
- * <p>Offsets stay contiguous (R6): each range of removed batches is replaced by one empty batch. Such a batch never
- * spans leader epochs, so the epoch history can still be read from the batches. A batch that a producer may retry keeps
- * its header.
+ * <p>Offsets stay contiguous (invariant R6): each range of removed batches is replaced by one empty batch. Such a batch
+ * never spans leader epochs, so the epoch history can still be read from the batches. A batch that a producer may retry
+ * keeps its header.
  */
 public final class BatchCleaner {
     /** Takes the cleaned batches. */

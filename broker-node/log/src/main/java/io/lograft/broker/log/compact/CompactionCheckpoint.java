@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The durable progress of a replica's compactions.
+ * The durable progress of a replica's log compaction.
  *
- * @param cleanedTo all below was compacted; if it is lost, the next compaction starts at the beginning
- * @param tombstonesGoneBelow tombstones below this may have been removed: a follower that ends before has to start
- *     over, as it may have the values and would never see that they are deleted
+ * @param cleanedTo the offset below which the log is compacted; if this value is lost, the next compaction starts at
+ *     the beginning
+ * @param tombstonesGoneBelow the offset below which tombstones may have been removed. A follower whose log ends below
+ *     it must copy the whole log again, or it could keep values whose tombstones it will never see
  */
 public record CompactionCheckpoint(long cleanedTo, long tombstonesGoneBelow) {
     public static final CompactionCheckpoint NOTHING = new CompactionCheckpoint(0, 0);

@@ -3,7 +3,10 @@ package io.lograft.broker.log.compact;
 import io.lograft.broker.log.config.CompactionConfig;
 import java.util.List;
 
-/** Decides how much of a log is dirty, and whether a compaction is due. Pure; as Kafka does it. */
+/**
+ * Decides how much of a log is dirty (not compacted yet), and whether a compaction is due, by the rules of Kafka's log
+ * cleaner. Pure.
+ */
 public final class CompactionPolicy {
     private CompactionPolicy() {}
 

@@ -89,7 +89,10 @@ public final class CompactionTransactionState {
         return unfinished.remove(marker.producerId()) || needed.isLast(marker);
     }
 
-    /** True if a follower that is being filled would have to start over without this marker. */
+    /**
+     * Returns whether removing this transaction marker would force a follower that is still copying the log to start
+     * over.
+     */
     boolean isAwaited(BatchHeader marker) {
         return goneBelowWithout(marker) > markersNeededFrom;
     }

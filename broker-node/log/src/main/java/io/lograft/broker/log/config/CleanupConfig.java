@@ -1,10 +1,10 @@
 package io.lograft.broker.log.config;
 
 /**
- * Whether and when old records are deleted or compacted. With neither, all records are kept.
+ * A log's cleanup policy: whether and when old records are deleted or compacted. If both are off, all records are kept.
  *
- * @param deletes old segments are deleted (the word "delete" in {@code cleanup.policy})
- * @param compacts of records with one key only the last is kept (the word "compact" there)
+ * @param deletes true if old segments are deleted ({@code cleanup.policy} contains "delete")
+ * @param compacts true if only the last record of each key is kept ({@code cleanup.policy} contains "compact")
  */
 public record CleanupConfig(boolean deletes, boolean compacts, RetentionConfig retention, CompactionConfig compaction) {
 

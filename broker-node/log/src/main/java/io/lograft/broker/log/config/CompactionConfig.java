@@ -4,10 +4,10 @@ import io.lograft.metadata.setting.RetentionSettingTable;
 import java.time.Duration;
 
 /**
- * When a log is compacted, and how long records are kept at least.
+ * A log's compaction settings: when compaction runs, and how long records and tombstones are safe from it.
  *
- * @param dirtyRatioMin part of the log, in bytes, that has to be new since the last time ({@code
- *     min.cleanable.dirty.ratio})
+ * @param dirtyRatioMin part of the log, in bytes, that has to be new since the last compaction
+ *     ({@code min.cleanable.dirty.ratio})
  * @param lagMinMs records younger than this are not compacted ({@code min.compaction.lag.ms})
  * @param lagMaxMs once a record is this old it is compacted whatever the ratio ({@code max.compaction.lag.ms})
  * @param tombstoneMs how long a tombstone stays once it is the last record of its key ({@code delete.retention.ms})

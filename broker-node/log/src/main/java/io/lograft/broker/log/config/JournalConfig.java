@@ -1,10 +1,11 @@
 package io.lograft.broker.log.config;
 
 /**
- * Settings of each log directory's journal.
+ * The settings of the write-ahead journal, through which all partitions of a log directory share one fsync.
  *
- * @param sizeBytes the most that it takes of the disk ({@code log.journal.bytes}); 0 for no journal
- * @param ageMs a journal with few writes turns to its other half this often, which erases old records
+ * @param sizeBytes the journal's maximum size on disk ({@code log.journal.bytes}); 0 for no journal
+ * @param ageMs how often a journal with few writes switches between the two halves of its file, which erases old
+ *     records
  */
 public record JournalConfig(int sizeBytes, long ageMs) {
     private static final long AGE_MS = 600_000;

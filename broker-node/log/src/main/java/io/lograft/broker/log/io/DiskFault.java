@@ -71,12 +71,15 @@ public enum DiskFault {
         };
     }
 
-    /** True if the process or the system has no file descriptor left, which says nothing about the disk. */
+    /**
+     * Returns true if the failure means that the process or the system has no file descriptor left, which is no sign of
+     * a bad disk.
+     */
     public static boolean isLackOfDescriptors(IOException failed) {
         return String.valueOf(failed.getMessage()).toLowerCase(Locale.ROOT).contains("too many open files");
     }
 
-    /** True for a lacking permission, which casts no doubt on earlier writes. */
+    /** Returns true if the failure is a missing file permission, which casts no doubt on earlier writes. */
     public static boolean isPermissionDenied(Throwable failed) {
         return failed instanceof AccessDeniedException;
     }

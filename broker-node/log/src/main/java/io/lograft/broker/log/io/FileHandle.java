@@ -5,8 +5,8 @@ import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The open channel of a file, with a count of its current users. A retired handle gets no new users; the file opens
- * another. Safe for use by several threads.
+ * A reference-counted open channel of a {@link NioLogFile}. Once the channel is retired (marked for closing), it cannot
+ * be retained again, and the file opens a new channel. Safe for use by several threads.
  */
 final class FileHandle {
     private static final int RETIRED = Integer.MIN_VALUE / 2;

@@ -29,7 +29,7 @@ public interface FileStore {
 
     LogFile open(String path, OpenMode mode) throws IOException;
 
-    /** True for a file or directory of that name; fails where that cannot be seen. */
+    /** Returns true if a file or directory exists at the path. Throws if that cannot be determined. */
     boolean exists(String path) throws IOException;
 
     boolean isDirectory(String path) throws IOException;

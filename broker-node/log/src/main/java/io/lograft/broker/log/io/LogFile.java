@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file. Reads may run on any thread, beside a writer; writing and truncating belong to one thread at a time.
- * All but {@link #close} and {@link #path} throw {@link java.nio.channels.ClosedChannelException} once the file is
- * closed.
+ * An open file of the log storage layer. Any thread may read, even during a write, but only one thread at a time may
+ * write or truncate. All methods except {@link #close} and {@link #path} throw
+ * {@link java.nio.channels.ClosedChannelException} once the file is closed.
  */
 public interface LogFile extends Closeable {
 

@@ -145,7 +145,10 @@ public final class NioFileStore implements FileStore {
         return attributes(path).filter(BasicFileAttributes::isDirectory).isPresent();
     }
 
-    /** Empty only if the path does not exist: an inaccessible file must not be taken for missing, and be recreated. */
+    /**
+     * Returns the file's attributes, or empty if the path does not exist. Other failures are thrown, so that an
+     * inaccessible file is not mistaken for a missing one and recreated.
+     */
     private Optional<BasicFileAttributes> attributes(String path) throws IOException {
         try {
             return Optional.of(Files.readAttributes(resolve(path), BasicFileAttributes.class));

@@ -11,11 +11,13 @@ import java.util.concurrent.locks.Lock;
  * A {@link LogFile} on a real file system. {@link OpenFileCache} closes its descriptor when it is idle, and the next
  * use reopens it by path.
  *
- * <p>The OS may forget a failed write-back of a closed file. So the next fsync reads back the small appends that were
- * unsynced when the descriptor was closed ({@link UnsyncedWriteChecksum}). Any other changes are fsynced before it is
- * closed. If that fails, the next write or fsync throws.
+ * <p>Once a descriptor is closed, the OS may never report that writing the file's cached data to disk has failed. So if
+ * small appends were unsynced at the close, the next fsync reads them back and verifies them
+ * ({@link UnsyncedWriteChecksum}). Any other changes are fsynced before the descriptor is closed. If that fsync fails,
+ * the next write or fsync throws.
  *
- * <p>Lock order: {@code forcing}, the store's names, this object's monitor, the open files.
+ * <p>Lock order: {@code forcing}, the file store's lock against renames, this object's monitor, the cache of open
+ * files.
  */
 final class NioLogFile implements LogFile {
 

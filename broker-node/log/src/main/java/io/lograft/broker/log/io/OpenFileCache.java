@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /**
  * Limits the number of file descriptors that logs use. An idle file's descriptor is closed, and reopened on its next
- * use. Shared by all stores of a process. Thread-safe.
+ * use. Shared by all file stores of a process. Thread-safe.
  *
  * <p>The limit is exceeded only by files that are in use at the same moment, at most one for each thread, and by files
  * that were deleted or replaced while open, which cannot be reopened.

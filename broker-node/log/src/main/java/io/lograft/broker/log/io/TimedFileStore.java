@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reports the operations of another store to a {@link DiskTimer}. Deleting, truncating and closing are not timed, because
- * a healthy disk can take seconds to free the blocks of a large file. Safe for use by several threads.
+ * Wraps a {@link FileStore}, and reports how long its disk operations take to a {@link DiskTimer}. Deleting, truncating
+ * and closing are not timed, because a healthy disk can take seconds to free the blocks of a large file. Safe for use
+ * by several threads.
  */
 public final class TimedFileStore implements FileStore {
     private final FileStore store;

@@ -9,9 +9,10 @@ import java.util.zip.CRC32C;
  * The checksum of a file's small appends since its last fsync. It allows the file's descriptor to be closed without an
  * fsync.
  *
- * <p>The OS keeps a write-back error as long as it caches the file, and the next fsync reports it. It may drop a closed
- * file from its cache, but then drops the pages too. So the appends are durable if an fsync succeeds and they can be
- * read back afterwards. Used by one thread at a time.
+ * <p>A later fsync reports a write-back error only if the OS has kept the closed file in its cache. If the OS has
+ * evicted the file, the error is lost, but so are the cached pages, and a read shows what is really on disk. So the
+ * appends are durable if an fsync succeeds and the bytes read back afterwards match this checksum. Used by one thread
+ * at a time.
  */
 final class UnsyncedWriteChecksum {
     /** Bulk writes get no checksum. An fsync costs little beside them. */
@@ -26,12 +27,15 @@ final class UnsyncedWriteChecksum {
     private boolean isComplete = true;
     private boolean isInDoubt;
 
-    /** True if the checksum covers all changes since the last fsync. */
+    /** Returns true if the checksum covers all changes since the last fsync. */
     boolean isComplete() {
         return isComplete;
     }
 
-    /** True if the checksum can cover such a write too. */
+    /**
+     * Returns true if the checksum is complete and can also cover this write, which must directly follow the covered
+     * bytes and stay within the size limits.
+     */
     boolean isContinuedBy(long position, long writeBytes) {
         return isComplete
                 && (sizeBytes == 0 || position == start + sizeBytes)
@@ -59,12 +63,12 @@ final class UnsyncedWriteChecksum {
         isInDoubt = true;
     }
 
-    /** True if an fsync alone does not prove that the appends are durable. */
+    /** Returns true if an fsync alone does not prove that the appends are durable. */
     boolean isInDoubt() {
         return isInDoubt;
     }
 
-    /** True if the file has the bytes that were added. */
+    /** Reads the covered range back from the file, and returns true if it matches the checksum. */
     boolean isIntactIn(FileChannel channel) throws IOException {
         CRC32C found = new CRC32C();
         ByteBuffer piece = ByteBuffer.allocate(Math.min(sizeBytes, WRITE_BYTES_MAX));

@@ -14,8 +14,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The journals of one log directory: the one that this process writes, and those that crashed processes have left. A
- * journal is kept for as long as a {@link JournaledSegmentMark} names it. Safe for use by several threads.
+ * Holds the write-ahead journals of one log directory: the journal that this process writes, and any that crashed
+ * processes have left. A journal lets the directory's partitions share one fsync. It is kept while a segment's marker
+ * file ({@link JournaledSegmentMark}) refers to it. Thread-safe.
  */
 public final class DirectoryJournals {
     /** On a small disk, the journal takes at most this part. */

@@ -42,7 +42,7 @@ public record JournalBlock(long sequence, long neededFrom, int entriesBytes) {
         return isOurs && fits ? Optional.of(block) : Optional.empty();
     }
 
-    /** True if the buffer holds this block as it was written. */
+    /** Returns true if the buffer holds this whole block with a valid checksum. */
     boolean isWholeIn(ByteBuffer bytes) {
         return bytes.limit() >= HEADER_BYTES + entriesBytes && bytes.getInt(CRC_POSITION) == checksum(bytes);
     }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The end offsets that one journal block reaches in each log. It is stored in the next block, after the entries. So if
- * a block is damaged, a recovery still knows which logs are affected, and can check whether their segments have the
- * batches.
+ * Lists the end offset of each partition log that has batches in one block of a log directory's write-ahead journal.
+ * The list is stored in the following block, after that block's entries. So if a block is damaged, a recovery still
+ * knows which logs are affected, and can check whether their segments have the batches.
  *
- * @param ends the next offset, by the number of the mark
+ * @param ends the next offset, by the number of the {@link JournaledSegmentMark} that identifies the log's segment
  */
 record JournalBlockSummary(Map<Long, Long> ends) {
     static final JournalBlockSummary EMPTY = new JournalBlockSummary(Map.of());

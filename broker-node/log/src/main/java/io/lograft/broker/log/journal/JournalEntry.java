@@ -5,10 +5,10 @@ import io.lograft.model.TopicId;
 import java.nio.ByteBuffer;
 
 /**
- * The header of an entry in the write-ahead journal. It describes consecutive batches of one segment, whose bytes
- * follow it in the block.
+ * The header of an entry in a log directory's write-ahead journal. The entry holds consecutive batches of one segment,
+ * whose bytes follow this header.
  *
- * @param mark the number of the segment's {@link JournaledSegmentMark}
+ * @param mark the number of the {@link JournaledSegmentMark}, the marker file that identifies the segment
  * @param position where the batches begin in the segment's file
  * @param nextOffset the offset after the last batch
  */

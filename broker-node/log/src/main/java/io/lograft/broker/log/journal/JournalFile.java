@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The open file of a write-ahead journal. It is preallocated with zeros ahead of the blocks and then overwritten, so an
- * fsync seldom has to record a new size or new disk blocks. Used by one thread at a time.
+ * The open file of a log directory's write-ahead journal. The file is filled with zeros ahead of the write position, so
+ * writes go to space that is already allocated, and an fsync seldom has to record a new size or allocation. Used by one
+ * thread at a time.
  */
 final class JournalFile {
     private static final int GROWTH_BYTES = 256 << 10;

@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /**
  * The id of a write-ahead journal, which also names its file. It is chosen randomly at each broker startup. Every block
- * repeats it and clients cannot know it, so a record's bytes are never mistaken for a block.
+ * of the journal contains the id. Clients cannot know the id, so bytes inside a produced record are never mistaken for
+ * a block.
  */
 public record JournalId(long value) {
     private static final String SUFFIX = ".journal";

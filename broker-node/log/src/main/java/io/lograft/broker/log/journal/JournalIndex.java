@@ -11,8 +11,9 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * Indexes the entries of a crashed process's write-ahead journal by segment ({@link JournaledSegmentMark}), for the
- * replay. It keeps only their positions: 4 bytes of heap for an entry of more than 100 bytes. Immutable.
+ * Indexes the entries of the write-ahead journal by log segment ({@link JournaledSegmentMark}), so that they can be
+ * replayed after a crash. It keeps only each entry's file position, which takes 4 bytes of heap, whereas the entry
+ * itself has more than 100 bytes. Immutable.
  */
 public final class JournalIndex {
     /** Takes an entry with its batches. */
@@ -73,7 +74,7 @@ public final class JournalIndex {
         return gaps.missingEndOf(mark);
     }
 
-    /** False if damage may have taken entries of this mark. */
+    /** Returns false if damage to the journal may have destroyed entries of the segment that this mark identifies. */
     public boolean isWholeFor(JournaledSegmentMark mark) {
         return damageOf(mark).isEmpty() && missingEndOf(mark).isEmpty();
     }

@@ -11,8 +11,8 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Fsyncs the segments that have entries in one half of the write-ahead journal, so that the half can be reused. Several
- * threads may share the work.
+ * Frees one half of a log directory's write-ahead journal for reuse, by fsyncing the log segments whose batches that
+ * half holds. Several threads may share the work.
  */
 public final class JournalSpaceReclaimTask {
     private final FileStore store;

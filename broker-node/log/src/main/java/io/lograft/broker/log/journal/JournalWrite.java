@@ -4,7 +4,10 @@ import io.lograft.broker.log.io.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Batches that are in a segment's page cache, and wait to be made durable by the journal. For one thread at a time. */
+/**
+ * Record batches that were written to a segment but not fsynced, and wait for the log directory's write-ahead journal
+ * to make them durable. Not thread-safe.
+ */
 public final class JournalWrite {
     private final JournalEntry entry;
     private final LogFile segment;
@@ -46,7 +49,7 @@ public final class JournalWrite {
         isDurable = true;
     }
 
-    /** False until the journal has forced the batches. It stays false if the journal has declined them. */
+    /** Returns true once the journal has fsynced this write's batches. Stays false if the journal has declined them. */
     public boolean isDurable() {
         return isDurable;
     }

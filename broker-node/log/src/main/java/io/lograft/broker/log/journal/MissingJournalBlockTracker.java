@@ -26,7 +26,7 @@ final class MissingJournalBlockTracker {
         expectedSequence = neededFrom;
     }
 
-    /** For a journal without any whole block. */
+    /** Returns a tracker for a journal without any intact block, in which any entry may be missing. */
     static MissingJournalBlockTracker unknown() {
         MissingJournalBlockTracker gaps = new MissingJournalBlockTracker(0);
         gaps.hasUnknownBlock = true;
@@ -53,7 +53,10 @@ final class MissingJournalBlockTracker {
         }
     }
 
-    /** False if the newest entry of the mark may be gone without a trace. */
+    /**
+     * Returns false if the newest journal entry of the marked segment may have been in a missing block whose contents
+     * are unknown.
+     */
     boolean knowsEndOf(JournaledSegmentMark mark) {
         return !hasUnknownBlock || seenSinceUnknown.contains(mark.number());
     }

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Manages the copies of replicas that are moving into this log directory from another one of the same broker. The
- * directory name shows the stage:
+ * Manages the copies of replicas that are moving into this log directory from another one of the same broker. The name
+ * of a copy's directory shows how far the move is:
  *
  * <pre>
  * orders-3.TOPICID-copying   an incomplete copy; deleted at the next startup
@@ -20,8 +20,9 @@ import java.util.TreeMap;
  * orders-3                   the replica
  * </pre>
  *
- * <p>The metadata decides which log directory is valid. While it points to the source, a future replica is a redundant
- * copy. Afterwards it is the replica, even before its final rename.
+ * <p>The cluster metadata decides which log directory holds the valid replica. While the metadata names the source
+ * directory, the copy is redundant. Once it names this directory, the copy is the replica, even before its final
+ * rename.
  */
 public final class FutureReplicas {
     private static final String COPYING_SUFFIX = "-copying";
@@ -113,7 +114,7 @@ public final class FutureReplicas {
         }
     }
 
-    /** True where a complete copy of that replica is here. */
+    /** Returns true if this log directory has a complete copy of the replica. */
     public boolean has(TopicPartition name, TopicId topic) throws IOException {
         return store.exists(directoryName(name, topic));
     }

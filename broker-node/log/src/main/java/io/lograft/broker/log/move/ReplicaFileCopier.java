@@ -13,12 +13,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Copies the files of a replica into another log directory, in rounds: the first ones while the log is in use, the last
- * one after it was closed. A round copies the changes since the one before: the appended part of a {@code .log} file,
- * and other changed files whole.
+ * Copies the files of a replica into another log directory, in rounds. The log stays in use until it is closed for the
+ * last round. Each round copies what was appended to the {@code .log} files since the previous round. The last round
+ * also copies the other files, such as indexes, in full.
  *
- * <p>A {@code .log} file with the same identity has only grown, unless it was truncated. So the caller says whether the
- * log was truncated since the first round, and then all is copied again.
+ * <p>A {@code .log} file that was not replaced is assumed to have only grown. Truncation breaks this assumption, so the
+ * caller reports whether the log was truncated since the first round. If so, everything is copied again.
  */
 public final class ReplicaFileCopier {
     private static final int BUFFER_BYTES = 1 << 20;

@@ -9,10 +9,10 @@ import java.util.List;
  * A snapshot of a leader's local log and its settings, from which uploads to remote storage are planned.
  *
  * @param stableOffset the last stable offset, below which records may be uploaded
- * @param segments oldest first, at least one
- * @param compactionReach compaction may have removed records that are superseded below this offset
- * @param wantedStartOffset clients wait for the deletion of the records below it
- * @param isClockSound false if nothing may be deleted by age
+ * @param segments the segments, oldest first; at least one
+ * @param compactionReach compaction may have removed any record whose key has a newer record below this offset
+ * @param wantedStartOffset the log start offset that clients have requested by deleting records, and are waiting for
+ * @param isClockSound false if the broker's clock cannot be trusted, so that nothing may be deleted by age
  * @param heldFrom retention keeps the records from this offset on, because a queue may still need them
  */
 public record LeaderLogSnapshot(

@@ -56,7 +56,7 @@ public final class RetentionPolicy {
         return start;
     }
 
-    /** For each segment the latest time at which it can have been written to. */
+    /** Returns, for each segment, the latest time at which it can have been appended to. */
     private static long[] lastAppends(List<RetainedSegment> segments) {
         long[] latest = new long[segments.size()];
         long bound = Long.MAX_VALUE;

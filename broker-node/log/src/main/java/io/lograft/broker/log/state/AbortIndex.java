@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The transactions whose abort markers lie in one segment, in the order of the markers, and the layout of their {@code
- * .txnindex} file, which is Kafka's. Takes 32 to 64 bytes of memory for each.
+ * The index of the aborted transactions whose markers are in one segment, in marker order. It also defines the format
+ * of the {@code .txnindex} file, which is the same as Kafka's. Each transaction takes 32 to 64 bytes of memory.
  *
- * <p>Any thread may read an index. A longer one shares the array and writes behind the end of this one, so {@link
- * #with} may be called once on each index.
+ * <p>Any thread may read an index. {@link #with} may be called only once on each instance, because the extended index
+ * that it returns appends to the same array.
  */
 public final class AbortIndex {
     public static final AbortIndex EMPTY = new AbortIndex(new long[0], 0);
@@ -99,7 +99,7 @@ public final class AbortIndex {
         return bytes.array();
     }
 
-    /** What a segment's summary records of the index. */
+    /** Returns this index's entry count and checksum, as stored in the segment's summary. */
     public SegmentSummary.Aborts summary() {
         return count == 0
                 ? SegmentSummary.Aborts.NONE

@@ -8,8 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The batches and markers that compaction must keep, so that a replica filled from the log rebuilds the same producer
- * states. Immutable. All arrays are ascending, except the marker numbers.
+ * The batches and transaction markers that compaction must keep, so that a replica that copies the compacted log
+ * rebuilds the same producer states. Immutable. All arrays are sorted in ascending order, except {@code markerNumbers},
+ * which is parallel to {@code producersWithMarker}.
  */
 public final class BatchesKeptForProducerState {
     private final long[] rememberedLastOffsets;
@@ -39,17 +40,20 @@ public final class BatchesKeptForProducerState {
                 marked.stream().mapToInt(producer -> producer.markerNumber).toArray();
     }
 
-    /** True for a batch that its producer may retry. */
+    /** Returns true if the batch's producer may still retry it. */
     public boolean isRemembered(BatchHeader batch) {
         return Arrays.binarySearch(rememberedLastOffsets, batch.lastOffset()) >= 0;
     }
 
-    /** True if a truncation could take all remembered batches of a producer: its earlier ones have to be known then. */
+    /**
+     * Returns true if a truncation could remove all of the producer's cached batches, in which case its earlier batches
+     * are needed to rebuild its state.
+     */
     public boolean mayLoseAll(long producerId) {
         return Arrays.binarySearch(producersAtRisk, producerId) >= 0;
     }
 
-    /** True for the last marker of a producer that has not expired. */
+    /** Returns true if this is the last transaction marker of a producer that has not expired. */
     public boolean isLast(TransactionMarker marker) {
         int index = Arrays.binarySearch(producersWithMarker, marker.producerId());
         return index >= 0 && markerNumbers[index] == marker.number();

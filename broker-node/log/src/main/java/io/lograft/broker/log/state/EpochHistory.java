@@ -65,7 +65,7 @@ public final class EpochHistory {
         return at < 0 ? -1 : starts.get(at).epoch();
     }
 
-    /** True if this history has all epochs of the other one, and perhaps later ones. */
+    /** Returns true if this history begins with all entries of {@code earlier}. It may have later epochs too. */
     public boolean continues(EpochHistory earlier) {
         return starts.size() >= earlier.starts.size()
                 && starts.subList(0, earlier.starts.size()).equals(earlier.starts);

@@ -7,18 +7,19 @@ import io.lograft.record.SentSequences;
 import java.util.Deque;
 
 /**
- * Checks the sequences of a named producer's batch for duplicates and missing predecessors. Its sequences only rise,
- * and may have gaps. Several senders may use the name at once, if they send the same records in the same order.
+ * Checks the sequence numbers of a named producer's batch for duplicates and missing predecessors. A named producer has
+ * a name chosen by the application, so that deduplication works across its restarts. Its sequences only rise, and may
+ * have gaps. Several senders may use the name at once, if they send the same records in the same order.
  *
- * <p>A batch above all known sequences is new, unless it names a previous sequence that the log lacks. That record
- * would be lost permanently, because everything below the newest sequence counts as written. If the producer is
- * unknown, as after {@code producer.id.expiration.ms}, the sender must send the batch as its first, since only it knows
- * whether its earlier batches were acknowledged.
+ * <p>A batch above all known sequences is new, unless it declares a predecessor that the log lacks. Accepting such a
+ * batch would lose the predecessor permanently, because everything below the newest sequence counts as written. If the
+ * producer is unknown, as after {@code producer.id.expiration.ms}, the sender must send the batch as its first, since
+ * only the sender knows whether its earlier batches were acknowledged.
  *
- * <p>A batch entirely below the newest sequence is a duplicate. Its offsets are known if it ends where a cached batch
- * ends, or lies within one that has no gaps. A batch that is partly new, or spans several cached ones, is refused as
- * out of order. The sender then splits it until each piece is new, a duplicate, or a single skipped record that can no
- * longer be written.
+ * <p>A batch entirely below the newest sequence is a duplicate. Its offsets are known if it ends where one of the
+ * producer's cached batches ends, or lies within a cached batch without gaps. A batch that is partly new, or spans
+ * several cached batches, is refused as out of order. The sender then splits it until each piece is new, a duplicate,
+ * or a single skipped record that can no longer be written.
  *
  * <p>The log stores each batch's last sequence and record count. Only the leader that appended a batch knows its first
  * sequence. Pure.

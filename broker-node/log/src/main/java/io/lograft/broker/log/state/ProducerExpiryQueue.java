@@ -7,8 +7,11 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 
 /**
- * Orders a partition's producers of one kind for expiry, longest idle first. An append does not reorder the queue. A
- * producer is requeued when it reaches the head, so expiry checks only those that may be due.
+ * A priority queue that finds the expired producer states of a partition, longest idle first. Each kind of producer has
+ * its own queue.
+ *
+ * <p>An append does not reorder the queue. Instead, a producer that reaches the head and has appended meanwhile is
+ * queued again. So expiry checks only the producers that may have expired.
  */
 final class ProducerExpiryQueue {
     private static final Comparator<CachedProducerState> OLDEST_FIRST = Comparator.<CachedProducerState>comparingLong(

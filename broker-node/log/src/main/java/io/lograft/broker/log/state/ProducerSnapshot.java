@@ -8,10 +8,16 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes and decodes producer snapshot files, in version 1 of Kafka's format. Kafka writes only a producer's last
- * batch. This writes up to five, oldest first, so a reader that keeps the last sees what Kafka would have written. A
- * {@link SegmentSummary} may follow, which Kafka's reader includes in the checksum and otherwise ignores. The
- * coordinator epoch field holds the number of the producer's last marker.
+ * Encodes and decodes producer snapshot files, in version 1 of Kafka's format, with three differences:
+ *
+ * <ul>
+ *   <li>Kafka writes only a producer's last batch, whereas this class writes up to five, oldest first. A reader that
+ *       keeps the last entry of each producer sees what Kafka would have written.
+ *   <li>A {@link SegmentSummary} may follow the entries. Kafka's reader includes it in the checksum and otherwise
+ *       ignores it.
+ *   <li>The coordinator epoch field holds the transaction serial number from the producer's last commit or abort
+ *       marker.
+ * </ul>
  */
 public final class ProducerSnapshot {
     private static final short VERSION = 1;

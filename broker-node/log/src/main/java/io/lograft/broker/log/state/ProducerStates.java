@@ -19,17 +19,18 @@ import java.util.stream.Collectors;
 
 /**
  * The state of a partition's idempotent producers, like Kafka's ProducerStateManager: each one's epoch and last five
- * batches, so that a retry is recognized (R7). It is derived from the log, except for the local append times, which
- * serve only expiry. Pure; owned by the partition loop.
+ * batches, so that a retry is recognized (invariant R7). It is derived from the log, except for the local append times,
+ * which serve only expiry. Pure; owned by the partition loop.
  *
- * <p>An unknown producer must start at sequence 0, or with the batch that it rewinds to after UNKNOWN_PRODUCER. So it
- * can continue after {@code producer.id.expiration.ms} or a topic deletion. Accepting any sequence at once would let a
- * second batch overtake a lost first one. Named producers have different rules; see
+ * <p>An unknown producer must start at sequence 0, or else gets UNKNOWN_PRODUCER and resends from its oldest
+ * unacknowledged batch. That lets a producer continue after its state was dropped by {@code producer.id.expiration.ms}
+ * or a topic deletion. Accepting any sequence at once would let a second batch overtake a lost first one. Named
+ * producers, which use a fixed name to avoid duplicates across their restarts, have different rules; see
  * {@link NamedProducerSequenceChecker}.
  *
- * <p>For a transactional producer it also holds the number of the last marker and the first offset of the open
- * transaction. Every marker in the log is applied, because the leader decides which are appended. A producer with an
- * open transaction never expires.
+ * <p>For a transactional producer the state also has the number of the last transaction marker and the first offset of
+ * the open transaction. Every marker in the log is applied, because the leader decides which are appended. A producer
+ * with an open transaction never expires.
  */
 public final class ProducerStates {
     /** The number of batches that a producer may have in flight and retry. */
@@ -297,7 +298,8 @@ public final class ProducerStates {
     }
 
     /**
-     * For a producer with a name, records the first sequence of the batch appended last, which the log does not hold.
+     * Records the first sequence number of the batch appended last, which the log does not store. Does nothing unless
+     * the batch is from a named producer, one that deduplicates across its own restarts.
      */
     public void noteFirst(BatchHeader batch, SentSequences sent) {
         if (batch.isControl() || !NamedProducerId.isNamed(batch.producerId())) {
@@ -414,7 +416,7 @@ public final class ProducerStates {
                 : List.of();
     }
 
-    /** False if no producer in these states has ever been transactional. */
+    /** Returns false if none of the tracked producers has ever been transactional. */
     public boolean hasTransactions() {
         return hasTransactions;
     }
@@ -477,7 +479,10 @@ public final class ProducerStates {
         return entries;
     }
 
-    /** What compaction has to keep below an offset, from which on the log may be truncated. */
+    /**
+     * Returns the batches and markers that compaction must keep below the offset, given that the log may be truncated
+     * at or above that offset.
+     */
     public BatchesKeptForProducerState neededBelow(long offset) {
         return new BatchesKeptForProducerState(producers.values(), offset);
     }
@@ -512,7 +517,10 @@ public final class ProducerStates {
         return (to - from) & Integer.MAX_VALUE;
     }
 
-    /** True if a sequence lies in the half of the ring before another. */
+    /**
+     * Returns true if {@code sequence} precedes {@code other} by at most half the range of sequence numbers, allowing
+     * for wraparound.
+     */
     private static boolean isBefore(int sequence, int other) {
         int ahead = distance(sequence, other);
         return ahead != 0 && ahead <= Integer.MAX_VALUE / 2;

@@ -26,7 +26,7 @@ public record ProducerStatus(
         return new ProducerStatus(producerId, (short) NONE, NONE, NONE, NONE, NONE, NONE);
     }
 
-    /** True if it has a transaction without a marker. */
+    /** Returns true if the producer has a transaction without a commit or abort marker. */
     public boolean isOpen() {
         return openOffset != NONE;
     }

@@ -4,8 +4,8 @@ import io.lograft.model.EpochStart;
 import java.util.List;
 
 /**
- * The offsets that clients may read from remote storage, as the quorum has committed them. They may overlap the local
- * log.
+ * The range of a partition's offsets that clients may read from remote storage, as committed in the cluster metadata.
+ * The range may overlap the local log.
  *
  * @param manifestKey empty for {@link #NONE}
  * @param epochs the newest leader epochs of these offsets, ascending

@@ -5,15 +5,17 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The state of a segment up to an offset, so that it can be opened without a look into it or its indexes, and so that a
- * cut index is noticed. Trails the producer snapshot of that offset, with a checksum of its own.
+ * A summary of a log segment up to an offset. It lets the broker open the segment without reading the log file or the
+ * indexes, and detect a truncated index. The summary is stored at the end of that offset's producer snapshot, with its
+ * own checksum.
  *
- * @param baseOffset where the segment begins
- * @param nextOffset the offset up to which this counts
- * @param lastEpoch leader epoch of the last batch
- * @param sizeBytes of the batches in the log file
+ * @param baseOffset the segment's base offset
+ * @param nextOffset the offset after the last batch that the summary covers
+ * @param lastEpoch the leader epoch of the last batch
+ * @param sizeBytes the size of the batches in the log file
  * @param entries how many entries the index files have
- * @param aborts only a segment that has some stores them, under a tag of its own
+ * @param aborts the count and checksum of the aborted transactions; stored only if there are any, which a different
+ *     format tag indicates
  */
 public record SegmentSummary(
         long baseOffset, long nextOffset, int lastEpoch, int sizeBytes, Entries entries, Times times, Aborts aborts) {

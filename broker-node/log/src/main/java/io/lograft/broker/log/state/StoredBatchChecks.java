@@ -65,7 +65,7 @@ public final class StoredBatchChecks {
         return batches.stream().mapToInt(BatchHeader::sizeBytes).sum();
     }
 
-    /** True where the first batch in the buffer begins below the offset and reaches it. */
+    /** Returns true if the buffer's first batch contains the offset, but begins below it. */
     public static boolean isFirstAround(ByteBuffer batches, long offset) {
         if (batches.remaining() < BatchHeader.SIZE_BYTES) {
             return false;

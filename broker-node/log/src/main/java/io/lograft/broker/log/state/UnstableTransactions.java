@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The transactions that hold the last stable offset back: the open ones, and those whose marker is not known to be
- * below the high watermark, as a truncation may still open them again.
+ * Tracks the transactions that hold a partition's last stable offset back. These are the open transactions, and the
+ * ended ones whose marker is not yet known to be below the high watermark. A truncation could still remove such a
+ * marker, and so reopen its transaction.
  */
 final class UnstableTransactions {
     private record Ended(long firstOffset, long markerOffset) {}

@@ -77,7 +77,7 @@ public final class FaultyFileStore implements FileStore {
             }
         }
 
-        /** The same change once the directory above it has another name. */
+        /** Returns this change with its paths adjusted for the rename of a parent directory. */
         NameChange movedBelow(String from, String to) {
             return new NameChange(moved(gone, from, to), moved(came, from, to), contents);
         }

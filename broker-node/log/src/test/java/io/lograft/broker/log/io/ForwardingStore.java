@@ -89,7 +89,7 @@ public abstract class ForwardingStore implements FileStore {
         return files.lock(path);
     }
 
-    /** The same for a file. */
+    /** A log file that forwards its calls to another log file. */
     protected abstract static class ForwardingFile implements LogFile {
         private final LogFile file;
 

@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Implements {@link MirrorPeers} with gRPC calls to the brokers of this cluster. */
+/** Sends a mirror's requests to the brokers of this cluster over gRPC. Implements {@link MirrorPeers}. */
 public record GrpcMirrorPeers(GroupCoordinatorService groups, QueueOperations queues, PeerCalls peers)
         implements MirrorPeers {
     private static final long REPORT_MS = 2_000;

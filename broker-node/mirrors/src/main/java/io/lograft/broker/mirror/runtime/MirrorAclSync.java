@@ -22,11 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Copies changes to ACLs and users from a mirror's source to this cluster. Immutable.
+ * Copies changes to ACLs and users from a mirror's source cluster to this cluster. Immutable.
  *
- * @param entries those of the source that are copied
- * @param notes sentences about what is left out
- * @param refusal why it is not safe to copy all of the entries
+ * @param entries the source's ACLs and users that are to be copied
+ * @param notes messages that explain what is not copied
+ * @param refusal why it is unsafe to copy all of the entries; empty if it is safe
  */
 record MirrorAclSync(
         MirrorContext context,

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Drives one promotion, failover or undo of a mirror, and carries out its effects. Owned by: its own loop. */
+/**
+ * Runs one change-over of a mirror (a promotion or failover, which makes its topics writable here), or undoes one. It
+ * performs the I/O that the change-over's state machine requests. Owned by: its own loop.
+ */
 final class MirrorChangeOverRunner implements MirrorLoop.Work {
     private static final long NEVER = Long.MAX_VALUE;
 

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the mirror promotions and failovers that operators request at this broker, and undoes abandoned ones.
- * Thread-safe.
+ * Starts the operations that make mirrored topics writable (a planned promotion, or a failover) when an operator
+ * requests one at this broker. It also rolls back abandoned attempts. Thread-safe.
  */
 final class MirrorChangeOverService {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorChangeOverService.class);

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 
-/** Gives a mirror's threads access to its source and to this cluster, which is its target. Safe for use by several threads. */
+/**
+ * Gives a mirror's threads access to the source cluster that they copy from, and to the local cluster that they copy
+ * to. Thread-safe.
+ */
 public record MirrorContext(
         MirrorSourceConnector sources,
         MirrorMetadataClient metadata,
@@ -24,10 +27,11 @@ public record MirrorContext(
         LongSupplier random) {
 
     /**
-     * What the broker's configuration says.
+     * The broker settings that mirrors use.
      *
-     * @param newTopicSettings what every new topic of this cluster gets
-     * @param fetchBytesMax the memory of all mirrors for records that they have asked for, and that are not committed yet
+     * @param newTopicSettings the settings that every new topic of this cluster gets
+     * @param fetchBytesMax the memory limit, shared by all mirrors, for records that are requested from a source and
+     *     not yet committed here
      */
     public record Settings(
             TopicDefaults topics,

@@ -33,7 +33,10 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Checks a request for a new mirror against its source, and creates it. For one request, whose thread it blocks. */
+/**
+ * Handles one request to create a mirror: validates the request against the source cluster, and then creates the
+ * mirror. It blocks the request's thread.
+ */
 final class MirrorCreation {
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[\\w.-]{1,253}):([1-9][0-9]{0,4})");
     private static final int ADDRESSES_MAX = 20;

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the partitions of one mirror that this broker leads, with one fetch at a time to each broker of the source.
- * Owned by: its own loop, but for the methods that say "any thread".
+ * Copies records from a mirror's source cluster into the mirrored partitions that this broker leads. It has at most one
+ * fetch in flight to each source broker. Owned by: its own loop, except for the methods marked "any thread".
  */
 final class MirrorFetcher implements MirrorLoop.Work {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);

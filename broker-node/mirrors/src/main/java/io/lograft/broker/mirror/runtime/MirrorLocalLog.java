@@ -31,7 +31,7 @@ record MirrorLocalLog(PartitionRuntime replica, ReplicaReadView view) {
     private static final long DOWNLOAD_MS_MAX = 30_000;
     private static final int READ_BYTES = 1 << 20;
 
-    /** True if the topic is compacted, which its rules for producers tell. */
+    /** Returns true if the topic is compacted, which is inferred from its requiring keys in produced records. */
     boolean isCompacted() {
         return replica.produceCheck().rules().areKeysNeeded();
     }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and changes the metadata of the mirrors' target cluster. Safe for use by several threads. */
+/** Lets mirrors read and change the metadata of this cluster, into which they copy topics. Thread-safe. */
 public final class MirrorMetadataClient {
     private static final int COMMANDS_AT_ONCE = 50;
 

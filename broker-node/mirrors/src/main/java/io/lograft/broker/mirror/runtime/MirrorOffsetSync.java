@@ -40,8 +40,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Copies the committed group offsets and queue start offsets of a mirror's source, once the {@link MirrorOffsetBarrier}
- * lets them pass. Owned by: its loop, on which its futures complete. They fail if a retry may copy more.
+ * Copies committed group offsets and queue start offsets from a mirror's source cluster. {@link MirrorOffsetBarrier}
+ * holds each offset back until the records written before it are mirrored too. A returned future fails if a retry may
+ * copy more offsets.
+ *
+ * <p>Owned by: its event loop, on which the futures also complete.
  */
 final class MirrorOffsetSync {
 

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one mirrored partition that this broker leads. It carries out the effects of its {@link MirrorPartitionCore}:
- * appends fetched batches, and reports gaps and failures. Owned by: the mirror's fetcher.
+ * Runs one mirrored partition that this broker leads. As the {@link MirrorPartitionCore} state machine directs, it
+ * appends the batches fetched from the source cluster, and reports gaps and failures. Owned by: the mirror's fetcher.
  */
 final class MirrorPartitionRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorPartitionRuntime.class);

@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The brokers of a mirror's own cluster, this one included. Any thread. Every future completes in limited time, or
- * fails with a {@link RequestFailedException}.
+ * The calls that a mirror makes to the brokers of its target (local) cluster, including this broker: to report and
+ * verify copied partitions, and to read and set the offsets of groups and queues. Thread-safe. Every future completes
+ * in limited time, or fails with a {@link RequestFailedException}.
  */
 public interface MirrorPeers {
 

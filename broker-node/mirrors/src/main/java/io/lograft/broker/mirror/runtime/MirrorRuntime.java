@@ -38,8 +38,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Starts and stops the threads of this broker's mirrors as the metadata say, and serves the operators' requests. Safe
- * for use by several threads. The methods for requests block, and throw {@link RequestFailedException}.
+ * Starts and stops the threads of this broker's mirrors (which copy topics from other clusters) as the metadata change,
+ * and serves the operators' requests. Safe for use by several threads. The methods for requests block, and throw
+ * {@link RequestFailedException}.
  */
 public final class MirrorRuntime implements AutoCloseable {
     private final MirrorContext context;
@@ -69,7 +70,10 @@ public final class MirrorRuntime implements AutoCloseable {
                         .start(loop));
     }
 
-    /** For virtual time: {@code starter} calls {@link MirrorLoop#turn} of each loop until it ends. */
+    /**
+     * Creates a runtime that starts no threads, for use with virtual time. {@code starter} must call
+     * {@link MirrorLoop#turn} on each loop until that loop ends.
+     */
     public static MirrorRuntime withoutThreads(MirrorContext context, Consumer<MirrorLoop> starter) {
         return new MirrorRuntime(context, runtime -> starter);
     }
@@ -218,7 +222,7 @@ public final class MirrorRuntime implements AutoCloseable {
         return MirrorContext.await(changeOver(request));
     }
 
-    /** As {@link #end}, but does not block. */
+    /** Starts a mirror's promotion or failover. Unlike {@link #end}, it does not block. */
     public CompletableFuture<EndMirrorResponse> changeOver(EndMirrorRequest request) {
         return changeOvers.serve(request);
     }
@@ -227,7 +231,7 @@ public final class MirrorRuntime implements AutoCloseable {
         return new MirrorPartitionVerifier(context, request).run();
     }
 
-    /** What this broker knows of a mirror. Does not block. */
+    /** Returns the status of a mirror as this broker knows it. Does not block. */
     public ReportCopiesResponse report(String name) {
         ClusterImage image = context.image();
         Optional<Mirror> key = image.mirrors().named(name).map(Mirror::identity);

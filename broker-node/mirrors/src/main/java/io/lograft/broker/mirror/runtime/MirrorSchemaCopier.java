@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies the schemas of a source that has a {@link Mirror.Source#registryUrl}. The futures complete in limited time, on
- * any thread, or fail with a {@link RequestFailedException}. Safe for use by several threads.
+ * Copies schemas from the schema registry of a mirror's source cluster, if the mirror has a
+ * {@link Mirror.Source#registryUrl}. The returned futures complete in limited time, on any thread, or fail with a
+ * {@link RequestFailedException}. Safe for use by several threads.
  */
 public interface MirrorSchemaCopier {
     /** Checks that the source's registry responds, without copying anything. */

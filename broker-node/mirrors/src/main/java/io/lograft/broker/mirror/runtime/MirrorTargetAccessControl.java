@@ -5,7 +5,8 @@ import io.lograft.metadata.command.MirrorChange;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets a mirror check for super users and change ACLs and users in its target cluster, which is this one. Thread-safe.
+ * Gives a mirror access to the security settings of this cluster, into which it copies. The mirror can check whether a
+ * user is a super user, and change ACLs and users. Thread-safe.
  */
 public interface MirrorTargetAccessControl {
     boolean isSuperUser(String user);

@@ -93,7 +93,9 @@ final class MirrorTopicSync {
         return view.topics().get(topic).leaders().size();
     }
 
-    /** What the operator should know about a plan; empty if nothing. */
+    /**
+     * Returns a note for the operator about a topic's mirroring plan, or an empty string if there is nothing to report.
+     */
     static String note(MirrorTopicPlan plan) {
         return switch (plan) {
             case MirrorTopicPlan.Create create -> create.settings().note();

@@ -17,8 +17,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * The authorization state of one gRPC call, with which an {@link RpcAccessRule} checks permissions and responds to
- * denied items. Owned by: the call's events, which run one at a time.
+ * The authorization state of one gRPC call. An {@link RpcAccessRule} uses it to check permissions, and to respond for
+ * the items of a request that are denied. Owned by: the call's network, authentication and timer events, which run one
+ * at a time. The thread that sends a response may call {@link #transformResponse}.
  */
 final class AuthorizationContext<R> {
     private final Caller caller;

@@ -34,11 +34,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Wraps one gRPC call, and authorizes and throttles each request before the service sees it.
  *
- * <p>A request waits here for authentication, for a new leader and for the quota. The service requests the next message
- * only after that, which gives backpressure. If there is no memory for a request to wait in, it is served "on credit":
- * the next request, or the end of the call, waits instead.
+ * <p>A request waits here for authentication, for a new leader and for the quota. The service reads the next message
+ * only after that wait, which gives backpressure. If there is no memory to hold a waiting request, it is served at once
+ * ("on credit"), and the next request, or the end of the call, waits instead.
  *
- * <p>Network, authentication and timer events run one at a time. Sending and ending are mutually exclusive.
+ * <p>Network, authentication and timer events run one at a time. Sending a response never overlaps with ending the
+ * call.
  */
 final class AuthorizingServerCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
     private static final Logger LOG = LoggerFactory.getLogger(AuthorizingServerCall.class);

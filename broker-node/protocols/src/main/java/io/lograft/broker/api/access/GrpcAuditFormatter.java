@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Formats a gRPC change request for the audit log. Map fields are treated as settings. Pure. */
+/**
+ * Formats a gRPC request that changes the cluster as text for the audit log. Entries of protobuf map fields are
+ * formatted as configuration settings. Pure.
+ */
 final class GrpcAuditFormatter {
     private GrpcAuditFormatter() {}
 

@@ -18,8 +18,9 @@ import io.lograft.wire.GrpcErrors;
 /**
  * Records the metrics of one gRPC call, by method and by client. Thread-safe.
  *
- * <p>Calls between brokers are not counted. Neither are calls that the simple API makes for a client, whose original
- * call is already counted. A relayed call is counted by the broker that serves it.
+ * <p>Calls between brokers are not counted. Neither are calls that a broker makes on behalf of a client of the simple
+ * API (the gRPC service that needs no SDK), whose original call is already counted. A call that one broker forwards to
+ * another is counted by the broker that serves it.
  */
 final class GrpcCallMetrics {
     private final BrokerAuthorizer authorizer;

@@ -32,8 +32,8 @@ import java.util.function.BooleanSupplier;
  * Invokes this broker's gRPC services in process, for clients of another protocol such as REST. Each call passes its
  * method's {@link RpcAccessRule}, so it has the same ACLs, quotas and audit entries as over gRPC.
  *
- * <p>All requests of a call are authorized before the service sees the first. So a denial or a quota never causes a
- * partial write. Thread-safe.
+ * <p>All request messages of a streaming call are authorized before the service sees the first. So a denial or a quota
+ * never causes a partial write. Thread-safe.
  */
 public final class InProcessGrpcInvoker {
     private static final long POLL_INTERVAL_MS = 50;

@@ -10,7 +10,7 @@ import io.lograft.proto.v1.ProduceRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Extracts the partitions from a gRPC request that must be served by their leader. */
+/** Extracts the partitions that a gRPC request names, for requests that only a partition's leader can serve. */
 final class RequestPartitionExtractor {
     private RequestPartitionExtractor() {}
 

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which gRPC calls a starting broker serves before it has the cluster metadata. It serves those that help
- * operators find out why. It rejects all others at once, so that clients try the next broker, as if this one were
- * stopped.
+ * Decides which gRPC calls a starting broker serves before it has the cluster metadata. It serves the diagnostic calls
+ * that show operators why the broker is not ready, calls between brokers or relayed to another broker, and calls that
+ * need no authentication. It rejects other client calls at once, so that clients try the next broker, as if this one
+ * were stopped.
  */
 final class StartupCallPolicy {
     private static final Set<String> SERVICES = Set.of(

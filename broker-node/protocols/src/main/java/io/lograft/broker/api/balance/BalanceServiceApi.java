@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves the gRPC {@code BalanceService}: the status of healing, cluster rebalancing, maintenance windows and broker
- * retirement. Thread-safe.
+ * Serves the gRPC {@code BalanceService}: the status of the controller's automatic replica moves, cluster rebalancing,
+ * maintenance windows, and the decommissioning or replacement of brokers. Thread-safe.
  */
 public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceImplBase {
     /** The controller may first ask all brokers, and then plan for many partitions. */

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Builds this broker's report of disk usage and replica sizes for the balancer on the controller, and parses those of
- * other brokers. Thread-safe.
+ * Builds this broker's report of disk usage and replica sizes for the balancer on the controller, and parses the
+ * reports of other brokers. Thread-safe.
  */
 public record DiskReports(LogDirectoryOperations directories, LocalReplicaDescriber replicas) {
 

@@ -40,7 +40,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Serves one gRPC fetch stream. Pushes committed batches, round-robin across partitions, while the client has credit
- * and the stream is writable. Everything except the gRPC callbacks runs on the session's loop, which owns the state.
+ * (the amount of data that it has declared itself ready to receive) and the stream is writable. Everything except the
+ * gRPC callbacks runs on the session's loop, which owns the state.
  */
 public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     private static final int PARTITION_BYTES_DEFAULT = 1 << 20;

@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Tracks the consumer group members whose last heartbeat reported that they are out of flow-control credit, for group
- * descriptions.
+ * Tracks which consumer group members are out of flow-control credit, and so cannot receive more records, according to
+ * their last heartbeat. Group descriptions show this as a flag.
  *
  * <p>The flag affects no decision and every heartbeat repeats it, so it is not part of the coordinator's state.
  * Thread-safe.

@@ -8,8 +8,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records when each broker's epoch, fencing or draining state last changed, if this broker saw the change. Holds one
- * entry per broker. Written by one thread, and read by any.
+ * Records when each broker last changed its epoch, its fencing state or its draining state (being taken out of all
+ * leaderships and ISRs). Only changes that the local broker has observed are included. Holds one entry per broker.
+ * Written by one thread, and read by any.
  */
 public final class FencingHistory {
     private final Map<BrokerId, Long> sinceMs = new ConcurrentHashMap<>();

@@ -37,7 +37,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the gRPC admin calls that elect leaders, drain or forget brokers, and describe fencing. Thread-safe. */
+/**
+ * Serves the gRPC admin calls that elect leaders, drain a broker of its leaderships and ISR memberships, forget
+ * (unregister) a broker, and describe the fencing of brokers. Thread-safe.
+ */
 public final class LeadershipOperations implements AdminServiceApi.Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipOperations.class);
 

@@ -8,9 +8,9 @@ import io.lograft.broker.concurrent.FifoByteBudget;
  * Protects a broker from overload by limiting the in-flight bytes of all gRPC produce streams, as
  * {@code KafkaRequestMemoryPool} does for the Kafka protocol.
  *
- * <p>Followers must replicate what a leader appends within their lag time. So beyond a short backlog, requests queue
- * before they are appended. When that longer queue is full too, they are rejected. {@link StalledPartitionTracker}
- * takes the batches of stalled partitions out of the backlog early. Thread-safe.
+ * <p>Followers must replicate what a leader appends within the allowed replica lag time. So only a small backlog of
+ * batches is admitted for appending. Further requests wait in a longer queue, and are rejected when that queue is full
+ * too. {@link StalledPartitionTracker} takes the batches of stalled partitions out of the backlog early. Thread-safe.
  */
 public final class ProduceBacklogLimiter {
     /**

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves one gRPC produce stream. Requests arrive on a network thread. Results arrive from other threads, are collected
- * under a lock, and are sent once per batch of loop tasks.
+ * under a lock, and are sent together after an event loop has run a round of tasks.
  *
  * <p>Reading pauses while a request is queued in the {@link ProduceBacklogLimiter}, while too many bytes are in flight,
  * or while the client does not read its responses.

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Detects partitions that have stopped committing, and keeps their batches from filling the
- * {@link ProduceBacklogLimiter} and their producers' streams. Those batches are charged to the wait queue instead. A
- * partition that is only slow keeps its batches in the backlog, which slows its producers down. Thread-safe.
+ * Detects partitions that have stopped committing produced batches, so that they do not hold up writes to other
+ * partitions. A stalled partition's pending batches stop counting against the {@link ProduceBacklogLimiter} and their
+ * producers' gRPC streams, and count against a separate memory budget for waiting requests instead. The batches of a
+ * partition that is only slow still count as backlog, which slows its producers down. Thread-safe.
  */
 final class StalledPartitionTracker {
     /** A partition is stalled after this many consecutive ticks with pending batches and no commit. */

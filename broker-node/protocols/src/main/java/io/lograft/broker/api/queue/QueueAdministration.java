@@ -30,8 +30,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates, alters, describes and deletes queues, at their coordinators. The futures fail with the status for the client.
- * Safe for use by several threads.
+ * Serves the gRPC calls that create, alter, describe and delete queues. A call is served on the broker that is the
+ * queue's coordinator. A failed future carries the gRPC status to send to the client. Thread-safe.
  */
 record QueueAdministration(
         ShareGroupService groups,

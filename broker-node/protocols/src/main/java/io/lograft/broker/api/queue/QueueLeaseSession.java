@@ -30,11 +30,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves the gRPC stream on which a queue worker leases and settles records.
+ * Serves the gRPC stream on which a queue worker (share consumer) acquires and acknowledges records.
  *
- * <p>The worker's credit is used at once, and the session waits for work only if it got no records. The output of one
- * loop iteration goes into one response. Everything except the gRPC callbacks runs on the session's loop, which owns
- * the state.
+ * <p>When the worker announces room for more records (credit), the session tries to acquire them at once, and waits for
+ * new records only if it gets none. Everything except the gRPC callbacks runs on the session's event loop, which owns
+ * the state. The output of one loop iteration goes into one response.
  */
 final class QueueLeaseSession implements StreamObserver<LeaseRecordsRequest> {
     private static final int BYTES_DEFAULT = 1 << 20;

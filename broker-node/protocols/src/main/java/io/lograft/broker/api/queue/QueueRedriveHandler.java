@@ -30,8 +30,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles the gRPC call that redrives a queue's dead letters, which offers them to its workers again. The futures fail
- * with the status for the client. Thread-safe.
+ * Handles the gRPC call that redrives a queue, that is, offers its dead-lettered records to the workers again. A failed
+ * future carries the gRPC status to send to the client. Thread-safe.
  */
 public record QueueRedriveHandler(
         BrokerQueueService queues, FreshMetadataBarrier barrier, RedriveGroupOffsetStore group) {

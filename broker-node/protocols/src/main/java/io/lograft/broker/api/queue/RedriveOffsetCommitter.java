@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches and commits a queue's redrive position in its dead-letter topic, as the offsets of the group
- * {@code QUEUE.redrive}. Thread-safe.
+ * Fetches and commits how far a queue's redrive (redelivery of dead letters) has read the dead-letter topic. The
+ * position is stored as the offsets of the group {@code QUEUE.redrive}. Thread-safe.
  */
 public record RedriveOffsetCommitter(GroupCoordinatorService groups, PeerCalls peers)
         implements RedriveGroupOffsetStore {

@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves the gRPC {@code BackupService}: {@code cluster backup}, and the queries of the broker that takes restore
- * points. Thread-safe.
+ * Serves the gRPC {@code BackupService}. It handles the {@code cluster backup} command, and queries from the broker
+ * that saves restore points (the backed-up positions of all groups and queues). Thread-safe.
  */
 public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplBase {
     private static final long TIMEOUT_MS_MAX = 3_600_000;

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 /**
  * Collects the remote storage status of all live brokers into one response. Thread-safe.
  *
- * @param worker iterates over all partitions, which must not block a network thread
+ * @param worker runs the iteration over all partitions, so that no network thread is blocked
  */
 public record RemoteStorageStatusCollector(
         ClusterState state,

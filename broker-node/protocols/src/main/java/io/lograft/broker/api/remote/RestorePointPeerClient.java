@@ -22,8 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Queries partition leaders over gRPC for the offsets that make up a restore point. Also converts those messages for
- * the serving side. Thread-safe.
+ * Queries partition leaders over gRPC for the offsets that make up a restore point (a backup of group and queue offsets
+ * that is consistent with the records in remote storage). It also converts these gRPC messages for the responding
+ * broker. Thread-safe.
  */
 public record RestorePointPeerClient(PeerCalls peers) {
     private static final long TIMEOUT_MS = 10_000;

@@ -6,8 +6,8 @@ import org.apache.kafka.common.protocol.Readable;
 
 /**
  * Parses version 5 of Kafka's ApiVersions request, in which a client names the broker that it expects to reach
- * (KIP-1242). Kafka's own classes support it only from 4.4. Such clients open every connection with it, and rejecting
- * it would cost them a round trip.
+ * (KIP-1242). Kafka's own classes support it only from 4.4. Clients that know version 5 open every connection with it,
+ * so rejecting that version would cost them a round trip.
  */
 public final class ApiVersionsV5Request extends ApiVersionsRequestData {
     public static final short VERSION = 5;

@@ -252,7 +252,7 @@ public final class KafkaAuthenticator {
         return !hasChosenMechanism && !hasFailed && mechanisms.isOffered(SaslMechanisms.GSSAPI, transport);
     }
 
-    /** True for a frame that is a message of SASL, and not a request. */
+    /** Returns true if the frame is a raw SASL message rather than a Kafka request. */
     boolean isRawSasl(ByteBuffer frame) {
         return expectsRawSasl || (KerberosAcceptor.beginsTicket(frame) && mayGetBareTicket());
     }

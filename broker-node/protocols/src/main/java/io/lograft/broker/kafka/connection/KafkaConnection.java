@@ -241,7 +241,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         return preparation.isDone();
     }
 
-    /** True while the call has to wait for its quota. */
+    /** Pauses the connection if the request has to wait for its quota, and returns true if the connection is paused. */
     private boolean pausesFor(KafkaRequestContext call) {
         Quota.Kind kind = KafkaQuotaCharger.kind(call.api());
         if (isPaused

@@ -159,7 +159,7 @@ public final class KafkaRequestContext {
         return (T) request;
     }
 
-    /** True for a request that would change a transaction. */
+    /** Returns true if this request would change a transaction. */
     boolean isTransactional() {
         return switch (api) {
             case ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT, END_TXN -> true;

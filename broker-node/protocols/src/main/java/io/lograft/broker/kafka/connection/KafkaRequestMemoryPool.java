@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 /**
  * Limits the memory of the in-flight requests of all Kafka connections.
  *
- * <p>A connection reserves a request's size before reading it, and queues while its user has no share left. So a
- * request that has begun can always be read completely. Small, ordinary and large requests have separate budgets, so
- * that records waiting for a slow disk do not block heartbeats. Thread-safe.
+ * <p>A connection reserves a request's size before reading it, so a request that has begun can always be read
+ * completely. The connection waits while its user's share of the memory is used up. Small, ordinary and large requests
+ * have separate budgets, so that records waiting for a slow disk do not block heartbeats. Thread-safe.
  */
 final class KafkaRequestMemoryPool {
     /** Twice what clients send at most by default. */

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Handles Kafka's fetch request, which returns committed records. Fetches run outside the network loops, because old
- * records may have to be read from disk. A connection stays on one loop, so such reads delay only the consumers that
- * share it.
+ * records may have to be read from disk. All fetches of a connection run on the same reader loop, so a disk read delays
+ * only the consumers that share that loop.
  */
 public final class FetchHandler implements KafkaRequestHandler {
 

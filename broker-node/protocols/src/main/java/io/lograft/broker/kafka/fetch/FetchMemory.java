@@ -6,9 +6,9 @@ import io.lograft.broker.budget.TenantFairSharePool;
 /**
  * Limits the memory of the records that Kafka fetches have read but not yet sent.
  *
- * <p>A consumer may leave a response unread for minutes. So a user's responses shrink as its share fills, which keeps
- * its other consumers going. A user that has exhausted its share gets no records, while other users continue.
- * Thread-safe.
+ * <p>A consumer may leave a response unread for minutes. So the more of its memory share a user holds, the smaller its
+ * responses become, which leaves room for that user's other consumers. A user that has exhausted its share gets no
+ * records, while other users continue. Thread-safe.
  */
 public final class FetchMemory {
     private static final int RESPONSE_BYTES_MAX = 8 << 20;

@@ -14,7 +14,10 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Extracts the partitions from a Kafka request that must be served by their leader. */
+/**
+ * Extracts the partitions that a Kafka request names, for request types that normally go to a partition's leader, such
+ * as Produce and Fetch.
+ */
 public final class KafkaPartitionExtractor {
     private KafkaPartitionExtractor() {}
 

@@ -33,7 +33,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Adds the caller's authorized operations to Kafka's descriptions of the cluster, topics and groups (KIP-430). User
- * interfaces use them to decide which actions to offer. Like listings, these checks are not audited.
+ * interfaces use them to decide which actions to offer. These ACL checks are not written to the audit log, like the
+ * checks that filter list responses.
  */
 public final class AuthorizedOperations {
     private static final List<AclOperation> OF_CLUSTER =

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Offsets that a share consumer acknowledges.
+ * A range of offsets that a Kafka share consumer acknowledges.
  *
- * @param types one for the whole range, or one for each offset
+ * @param types the acknowledgement types: either one for the whole range, or one for each offset
  */
 record ShareAcknowledgedRange(long first, long last, List<Byte> types) {
     /**

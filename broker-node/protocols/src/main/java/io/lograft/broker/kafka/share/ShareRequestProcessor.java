@@ -27,9 +27,9 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Processes one ShareFetch or ShareAcknowledge request: authorizes it, settles its acknowledgements, and leases
- * records. The queue worker is called immediately and in that order, so records that a request releases can return in
- * its response.
+ * Processes one ShareFetch or ShareAcknowledge request: authorizes it, applies its acknowledgements, and acquires
+ * records. The acknowledgements and then the fetch are passed to the member's queue session immediately, so records
+ * that a request releases can be delivered again in its own response.
  */
 final class ShareRequestProcessor {
     /** A session keeps unknown partitions, as this broker's metadata may be behind the client's. */
@@ -232,7 +232,7 @@ final class ShareRequestProcessor {
         });
     }
 
-    /** True if the member may no longer read a topic of which it may hold records. */
+    /** Returns true if the member has lost permission to read a topic from which it may still hold records. */
     private boolean hasLostTopic() {
         return denials.entrySet().stream()
                 .anyMatch(denial ->

@@ -48,7 +48,10 @@ final class ShareSession {
         partitions.clear();
     }
 
-    /** False if this is not the epoch of the session's next request. */
+    /**
+     * Advances the session to its next epoch. Returns false, and changes nothing, if the given request epoch is not the
+     * expected one.
+     */
     synchronized boolean advance(int epoch) {
         if (epoch != nextEpoch) {
             return false;

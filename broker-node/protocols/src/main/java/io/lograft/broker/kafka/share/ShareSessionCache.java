@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The share sessions of this broker, one for each group and member. A session ends when its member closes it, opens
- * another over a new connection, or loses the connection. Its records are released then. Safe for use by several
- * threads.
+ * another over a new connection, or loses the connection. The records that the session had acquired are then released.
+ * Thread-safe.
  */
 final class ShareSessionCache {
     static final int OPENING = 0;

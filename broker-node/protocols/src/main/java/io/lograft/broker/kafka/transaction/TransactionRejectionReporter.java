@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the transactional Kafka producers that are rejected, and chooses an error that stops them from retrying. They
- * are rejected at a limit, or while the cluster cannot store transactions, as before {@code lograft metadata upgrade}.
- * Thread-safe.
+ * Logs the rejection of a transactional Kafka producer, and chooses an error that stops the producer from retrying. A
+ * producer is rejected when a limit is reached, or while the cluster cannot store transactions, for example until
+ * {@code lograft metadata upgrade} has been run. Thread-safe.
  */
 public final class TransactionRejectionReporter {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRejectionReporter.class);

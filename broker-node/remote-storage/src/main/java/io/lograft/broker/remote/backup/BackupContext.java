@@ -9,11 +9,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What {@link ClusterBackupRuntime} use of the broker.
+ * The broker components that {@link ClusterBackupRuntime} needs to write backups to remote storage.
  *
- * @param loop owns all state of this package
- * @param encoders turn a backup into bytes, which takes a while for large metadata
- * @param tasks runs on the same loop
+ * @param loop the event loop that owns all state of this package
+ * @param encoders the threads that serialize backups, which takes a while for large metadata
+ * @param tasks runs the backup tasks on {@code loop}
  */
 public record BackupContext(
         BrokerId self,

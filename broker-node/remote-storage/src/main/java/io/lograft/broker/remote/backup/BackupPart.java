@@ -3,8 +3,8 @@ package io.lograft.broker.remote.backup;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A part of the cluster's state that must be backed up before a restore point, besides records and offsets: the
- * metadata, or the schemas. Owned by: the backups' loop.
+ * Backs up one part of the cluster's state to remote storage: the metadata, or the schemas. These parts must be saved
+ * before each restore point, which stores the positions of all groups and queues. Owned by: the backups' loop.
  */
 public interface BackupPart {
     /** Completes once the store has every change that was acknowledged before the call. */

@@ -3,8 +3,9 @@ package io.lograft.broker.remote.backup;
 import java.util.stream.LongStream;
 
 /**
- * This broker's share of the cluster's backups: the metadata and the restore points, if it is the task owner.
- * Owned by: the context's loop, but for the public methods, which any thread may call.
+ * Runs the backups of the cluster metadata and of the group and queue offsets (restore points). They are written only
+ * while this broker is the one that does the cluster-wide tasks. Owned by: the loop of {@code BackupContext}, except
+ * for the public methods, which any thread may call.
  */
 public final class ClusterBackupRuntime {
     private static final long TICK_MS = 2_000;

@@ -8,13 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Extracts the parts of the cluster metadata whose change calls for a new backup. Elections and uploads are ignored,
- * because no restore uses them.
+ * Extracts the parts of the cluster metadata that are compared to decide whether a new metadata backup is needed.
+ * Changes from leader elections and tiered storage uploads are left out, because no restore uses them.
  */
 final class MetadataBackupDigest {
     private MetadataBackupDigest() {}
 
-    /** Empty for a cluster that has nothing to restore. A restore finds the schemas only through the metadata. */
+    /**
+     * Returns the parts of the metadata whose change calls for a new backup, or an empty list if the cluster has
+     * nothing to restore. A cluster with only schemas still needs a backup, because a restore finds the schemas through
+     * the metadata.
+     */
     static List<Object> of(ClusterImage image) {
         boolean isUnused = image.topics().stream().allMatch(TopicImage::internal)
                 && image.topic(InternalTopic.SCHEMAS.topicName()).isEmpty()

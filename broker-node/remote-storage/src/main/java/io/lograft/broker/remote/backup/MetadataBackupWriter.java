@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/** The backups of the metadata, which the task owner writes. Owned by: the context's loop. */
+/**
+ * Writes backups of the cluster metadata to remote storage. As a {@code ClusterTask}, it runs on one broker for the
+ * whole cluster. Owned by: the loop of its {@code BackupContext}.
+ */
 public final class MetadataBackupWriter implements BackupPart, ClusterTask {
     private static final long TICK_MS = 2_000;
     private static final int KEPT = 10;

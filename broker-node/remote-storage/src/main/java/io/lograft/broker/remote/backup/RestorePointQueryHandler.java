@@ -25,8 +25,9 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Handles the restore point writer's queries for the partitions that this broker leads: returns committed offsets and
- * end offsets, and triggers uploads. Thread-safe.
+ * Serves the queries of the broker that is writing a restore point (a backup of group and queue offsets that is
+ * consistent with the records in remote storage). For the partitions that this broker leads, it returns committed
+ * offsets and end offsets, and triggers uploads. Thread-safe.
  */
 public record RestorePointQueryHandler(
         Supplier<ClusterImage> image,

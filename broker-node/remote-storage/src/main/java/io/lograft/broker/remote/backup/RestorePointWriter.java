@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the cluster's restore points while this is the task owner, by carrying out one {@link RestorePointBuilder}
- * after the other. Owned by: the context's loop, except for {@link #status} and {@link #takeNow}, which any thread may
- * call.
+ * Periodically writes a restore point: a backup of all group and queue offsets, saved once the records before them are
+ * in remote storage. It runs one {@link RestorePointBuilder} at a time, and only on the broker that does the
+ * cluster-wide tasks. Owned by: the loop of {@code BackupContext}, except for {@link #status} and {@link #takeNow},
+ * which any thread may call.
  */
 public final class RestorePointWriter implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(RestorePointWriter.class);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes successive backups to one directory of the object store. It writes only if the content has changed, and
- * deletes all but the newest few. Owned by: the context's loop.
+ * deletes all but the newest few backups. Owned by: the event loop of its {@code BackupContext}.
  */
 public final class RotatingBackupWriter {
     private static final Logger LOG = LoggerFactory.getLogger(RotatingBackupWriter.class);
@@ -53,7 +53,7 @@ public final class RotatingBackupWriter {
         return image.supports(Feature.REMOTE_STORAGE) && !image.remote().isBeingRestored();
     }
 
-    /** For how long a change has been known without being saved; 0 if there is none. */
+    /** Returns how long a known change has been waiting to be backed up, or 0 if there is none. */
     public long overdueMs() {
         return changedSinceMs == Long.MAX_VALUE ? 0 : context.loop().clock().nowMs() - changedSinceMs;
     }

@@ -13,11 +13,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The backups of the schema registry, which the task owner writes. Owned by: the context's loop, but for
- * {@link #start} and {@link #overdueMs}, which any thread may call.
+ * Writes backups of the schema registry to remote storage, on the one broker that is in charge of this task.
  *
- * <p>A backup sorts by the metadata's index, so that of a former writer is never the newest. But a broker with new
- * metadata may have an old copy of the registry. So it saves a state only after it has caught up at that index.
+ * <p>Backups are ordered by metadata log index, so a backup from a broker that is no longer in charge is never the
+ * newest. But a broker with new metadata may have an old copy of the registry. So before it saves a backup, the broker
+ * waits until its copy has every change that was acknowledged before that index.
+ *
+ * <p>Owned by: the event loop of the {@link BackupContext}. Any thread may call {@link #start} and {@link #overdueMs}.
  *
  * @param <S> an immutable state of the registry. A state that equals the saved one is not saved again
  */
@@ -61,7 +63,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
         context.tasks().start(this);
     }
 
-    /** For how long it has tried to save a change. */
+    /** Returns how long this writer has been trying to back up a change to the schemas. */
     public long overdueMs() {
         return overdueMs;
     }

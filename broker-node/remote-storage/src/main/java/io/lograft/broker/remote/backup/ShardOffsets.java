@@ -12,8 +12,8 @@ import java.util.Set;
  * The committed offsets of all groups or queues in one partition of an internal topic, as its leader reports them for a
  * backup.
  *
- * @param outputs the topics to which groups write in their transactions, or queues their dead letters. Only backups
- *     without restore points use them
+ * @param outputs each group's transactional output topics, or each queue's dead-letter topics. Only the legacy backup
+ *     format, which has no cluster-wide restore points, uses them
  * @param pending the transactions whose offsets are not among {@code offsets} yet
  */
 public record ShardOffsets(

@@ -54,7 +54,10 @@ public record BackedUpGroupOffset(String group, PartitionId partition, long offs
                 : OptionalInt.empty();
     }
 
-    /** False for the position of a queue's redrives. */
+    /**
+     * Returns true if this is the offset at which a group or queue resumes, and false if it records how far a queue's
+     * dead letters were redriven.
+     */
     public boolean isStart() {
         return deadLetterEpoch().isEmpty();
     }

@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Preserves a topic's retention and compaction settings across backup and restore. A manifest stores the effective
- * values, including the brokers' defaults, so that a restore into brokers with other defaults deletes nothing. Pure.
+ * Preserves a topic's retention and compaction settings across backup and restore. The effective values, including the
+ * brokers' defaults, are stored in each partition's manifest in remote storage. So a restore into brokers with other
+ * defaults deletes nothing. Pure.
  */
 public final class BackedUpRetentionSettings {
     private static final String POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();

@@ -8,8 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kinds of cluster backup and their object keys: {@code CLUSTER/backup/KIND/ORDER-TIME.backup}. For offsets, the
- * number of the coordinator's partition follows the kind. Within a directory, the newest backup sorts last.
+ * Defines the kinds of cluster backup, and their keys in the object store:
+ * {@code CLUSTER/backup/KIND/ORDER-TIME.backup}. The legacy offset backups ({@link #GROUPS} and {@link #QUEUES}) are
+ * written for each partition of the coordinator's topic, so their keys have the partition number after {@code KIND}.
+ * Within a directory, the newest backup sorts last.
  */
 public enum BackupKeys {
     /** The order is the metadata's index. */

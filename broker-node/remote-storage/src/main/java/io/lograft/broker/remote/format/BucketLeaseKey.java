@@ -7,12 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The object key by which a running cluster marks its data in the bucket as in use:
- * {@code CLUSTER/lease/UNTIL.BROKER.INDEX.INCARNATION.SOURCE.lease}. The key holds all information, so a listing is
- * enough to read it.
+ * The name of a marker object in remote storage, by which a running cluster declares its data in the bucket as in use
+ * until a given time: {@code CLUSTER/lease/UNTIL.BROKER.INDEX.INCARNATION.SOURCE.lease}. The name holds all the
+ * information, so listing the bucket is enough.
  *
- * @param index of the metadata that its writer had
- * @param incarnation of the writer's process
+ * @param index the metadata log index that the writing broker had reached
+ * @param incarnation identifies the writing broker's process
  * @param source the cluster that this one was restored from, or empty
  */
 public record BucketLeaseKey(
@@ -44,8 +44,8 @@ public record BucketLeaseKey(
     }
 
     /**
-     * True if the writer belongs to another copy of this cluster. In these metadata, another process was that broker at the
-     * lease's index.
+     * Returns whether another copy of this cluster wrote the lease. That is so if, according to {@code image}, a
+     * different process had the writer's broker id at the lease's metadata index.
      */
     public boolean isFromClusterCopy(ClusterImage image) {
         return image.broker(broker)

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The framing of manifests, pages, indexes and backups in remote storage: a magic number, a version, the content, and a
- * checksum of all three.
+ * The common framing of the metadata files in remote storage (manifests and their pages, indexes and backups): a magic
+ * number, a version, the content, and a checksum of all three.
  */
 public enum RemoteFileEnvelope {
     MANIFEST(0x4c47524d),

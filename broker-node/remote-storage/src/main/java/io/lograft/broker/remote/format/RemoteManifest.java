@@ -12,9 +12,12 @@ import java.util.TreeMap;
  * Lists a partition's objects in remote storage, with the information needed to recreate its topic. Immutable; each
  * change is written as a new manifest.
  *
- * @param generation that of the pointer which names this manifest, if the quorum commits one
- * @param tombstonesNeededFrom for a backup: no uploaded record is deleted by a tombstone below this offset
- * @param entries ascending, without gaps, from the one that holds the start to the end. The last one is no page
+ * @param generation the manifest's version number, which the metadata record that references it also has, if the quorum
+ *     commits one
+ * @param tombstonesNeededFrom for the backup of a compacted log: no uploaded record is deleted by a tombstone below
+ *     this offset
+ * @param entries data objects and pages (lists of data objects), in offset order and without gaps from the start offset
+ *     to the end. The last entry is never a page
  */
 public record RemoteManifest(
         PartitionId id,

@@ -12,7 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encodes and decodes remote storage manifests and their pages. Object keys are used only in error messages. Stateless.
+ * Encodes and decodes the manifests that list a partition's objects in remote storage, and the pages into which such a
+ * list is split. An object key passed to a method is used only in error messages. Stateless.
  */
 public final class RemoteManifestCodec {
     private RemoteManifestCodec() {}

@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One entry of a partition's manifest in remote storage: an object with record batches, or a page that lists several
- * such objects.
+ * One entry of a partition's manifest, the list of its objects in remote storage. The entry describes either an object
+ * with record batches, or a page: an object that lists several objects with batches.
  *
- * @param baseOffset the end of the entry before it. The first batch of a partition may begin below
- * @param sizeBytes of the batches, which the index and the producers follow; for a page, of all its objects' batches
+ * @param baseOffset the end offset of the previous entry. The first batch of a partition may begin below this offset
+ * @param sizeBytes the size of the batches, without the index and producer state that follow them; for a page, the
+ *     total over its objects
  * @param indexBytes 0 for a page, as is {@code producerBytes}
  * @param maxTimestampMs the greatest timestamp of its records, -1 if there is none
  */

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** Downloads and verifies a partition's manifests, pages, indexes and chunks from remote storage. Thread-safe. */
+/**
+ * Downloads and verifies a partition's data from remote storage: manifests (lists of uploaded objects), pages of those
+ * lists, and each object's index and chunks of batches. Thread-safe.
+ */
 public record RemoteObjectDownloader(AsyncObjectStore store) {
     public CompletableFuture<RemoteManifest> manifest(String key) {
         return decoded(store.get(key), bytes -> RemoteManifestCodec.decode(key, bytes));

@@ -9,8 +9,9 @@ import java.util.regex.Pattern;
 
 /**
  * Builds and parses the object keys that a partition's leader writes to remote storage:
- * {@code CLUSTER/TOPIC-ID/PARTITION/NUMBER-EPOCH-RANDOM.KIND}. The number is the base offset of an object or page, or
- * the generation of a manifest. A key is never reused for other content.
+ * {@code CLUSTER/TOPIC-ID/PARTITION/NUMBER-EPOCH-RANDOM.KIND}. {@code NUMBER} is the base offset for a data object or a
+ * page (a list of data objects), and the version number (generation) for the partition's manifest. A key is never
+ * reused for other content.
  *
  * @param prefix see {@link #ofPartition}
  */
@@ -39,7 +40,7 @@ public record RemoteObjectKeys(String prefix, int leaderEpoch) {
         return ofTopic(clusterId, partition.topic()) + partition.partition() + "/";
     }
 
-    /** Empty for a key that no leader has written. */
+    /** Parses an object key, or returns empty if it does not have the format that partition leaders write. */
     public static Optional<Name> parse(String key) {
         Matcher name = NAME.matcher(key);
         return name.matches()

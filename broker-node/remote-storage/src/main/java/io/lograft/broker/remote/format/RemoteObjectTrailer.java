@@ -4,15 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The fixed-size end of a remote object. It gives the sizes of the object's sections, so that it can be read without
- * its manifest.
+ * The fixed-size end of an object in remote storage. The trailer gives the sizes of the object's sections, so that the
+ * object can be read without the partition's manifest (its list of objects).
  */
 public record RemoteObjectTrailer(long sizeBytes, int indexBytes, int producerBytes) {
     public static final int SIZE_BYTES = 20;
 
     private static final int MAGIC = 0x4c47524f;
 
-    /** Empty unless these are the last bytes of an object of that size. */
+    /**
+     * Decodes the last bytes of a remote object. Returns empty unless they are a valid trailer for an object of
+     * {@code storedBytes} bytes.
+     */
     public static Optional<RemoteObjectTrailer> decode(ByteBuffer bytes, long storedBytes) {
         if (bytes.remaining() != SIZE_BYTES) {
             return Optional.empty();

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Infers from a partition's remote objects whether transactions committed or aborted, when their markers were not
- * uploaded. A batch is uploaded only after its transaction has ended, so it is committed unless its object lists it as
- * aborted. An empty batch proves no commit, because compaction empties aborted batches and then drops the abort. Not
- * thread-safe.
+ * Infers from a partition's objects in remote storage whether transactions committed or aborted, when their markers
+ * were not uploaded. A batch is uploaded only after its transaction has ended, so the batch is committed unless its
+ * object lists the transaction as aborted. An empty batch is no proof of a commit, because compaction empties aborted
+ * batches and then drops their transaction from the aborted list. Not thread-safe.
  */
 public final class RemoteTransactionOutcomeFinder {
     /** By producer id. */
@@ -27,7 +27,7 @@ public final class RemoteTransactionOutcomeFinder {
         open.forEach(producer -> unknown.put(producer.producerId(), producer));
     }
 
-    /** True if the batches below this offset may show an outcome that is not known yet. */
+    /** Returns true if the batches below this offset may show a transaction outcome that is not known yet. */
     public boolean needsBelow(long offset) {
         return unknown.values().stream().anyMatch(producer -> producer.openOffset() < offset);
     }

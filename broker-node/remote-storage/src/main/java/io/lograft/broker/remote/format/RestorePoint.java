@@ -9,8 +9,9 @@ import java.util.SortedMap;
  * The offsets at which all groups and queues resume after a cluster is restored. It is written only once remote storage
  * has every record that was acknowledged before these offsets were read.
  *
- * @param queues their starts, and the positions of their redrives
- * @param ends each partition is uploaded at least so far. Those without records or without uploads are left out
+ * @param queues the start offsets of the queues (share groups), and how far each has redelivered its dead letters
+ * @param ends the offset up to which each partition is known to be uploaded. Partitions without records or without
+ *     uploads are left out
  */
 public record RestorePoint(
         List<BackedUpGroupOffset> groups, List<BackedUpGroupOffset> queues, SortedMap<PartitionId, Long> ends) {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Verifies that the backups which a cluster restore would use, the newest in each directory, are readable. Blocking;
- * not thread-safe.
+ * Verifies that the newest backup in each backup directory of remote storage is readable. These are the backups that a
+ * cluster restore would use. Blocking; not thread-safe.
  */
 record BackupVerifier(BucketVerificationStep step, ClusterImage image) {
     void run() throws ObjectStoreException {
@@ -34,7 +34,7 @@ record BackupVerifier(BucketVerificationStep step, ClusterImage image) {
         }
     }
 
-    /** False if the store has no backup of this kind. */
+    /** Verifies the backups of one kind. Returns false if the object store has none. */
     private boolean check(BackupKeys kind, NewestBackup.Format<?> format) throws ObjectStoreException {
         Map<String, List<BackupKeys.Version>> directories =
                 BackupKeys.versions(BlockingStoreCalls.await(step.store().listAll(kind.prefix(image.clusterId()))))

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits synchronously for an object store request. The timeout may be shorter than the store's own, because an operator
- * is waiting.
+ * Blocks until an object store request completes, for the checks of remote storage that an operator runs. The timeout
+ * may be shorter than the store's own, because the operator is waiting.
  */
 final class BlockingStoreCalls {
     private static final long VERIFICATION_SECONDS = 60;

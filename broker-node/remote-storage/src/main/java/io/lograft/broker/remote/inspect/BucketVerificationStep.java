@@ -11,7 +11,10 @@ import io.lograft.wire.WireBytes;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The time limit, counters and findings of one call to the {@link BucketVerifier}. Not thread-safe. */
+/**
+ * The time limit, counters and problems found in one call to {@link BucketVerifier}, which verifies remote storage in a
+ * series of short calls. Not thread-safe.
+ */
 final class BucketVerificationStep {
     private static final long DURATION_MS = 5_000;
     private static final int FINDINGS_MAX = 1_000;

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Compares the bucket with the metadata: the backups, each partition's objects, and then the list of keys. A call works for a
- * few seconds, and returns a cursor. The cursor is all the state, so any broker can continue. Blocks; safe for use by
- * several threads.
+ * Checks the remote storage bucket against the cluster metadata: first the backups, then each partition's objects, and
+ * then the listing of object keys. A call blocks for a few seconds, and returns a cursor for the next call. The cursor
+ * holds all state, so any broker can continue the check. Thread-safe.
  */
 public record BucketVerifier(AsyncObjectStore store, BucketVerifierMetadataView metadata, LongSupplier nowMs) {
     /**

@@ -34,7 +34,10 @@ public record BucketVerifierMetadataView(Supplier<ClusterImage> image, Supplier<
         }
     }
 
-    /** Empty unless the topic exists, or is deleted and can be restored. */
+    /**
+     * Returns the display name of a topic that exists, or that is deleted but restorable. Returns empty for any other
+     * topic.
+     */
     static Optional<String> name(ClusterImage image, TopicId topic) {
         return image.topic(topic)
                 .map(TopicImage::name)
@@ -43,7 +46,10 @@ public record BucketVerifierMetadataView(Supplier<ClusterImage> image, Supplier<
                         .map(deleted -> deleted.topic().name() + " (deleted)"));
     }
 
-    /** Empty unless the store should have a manifest of the partition. */
+    /**
+     * Returns the metadata record that references the partition's manifest, or empty if remote storage is not expected
+     * to have a manifest for it.
+     */
     static Optional<RemoteLogRecord> pointer(ClusterImage image, PartitionId id) {
         return name(image, id.topic()).map(known -> image.remote().log(id)).filter(RemoteLogRecord::hasManifest);
     }

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Checks that all brokers can use the same object store. All brokers write an object before any lists, and all list
- * before any deletes. So a broker that misses another's object has a different store, even if their URLs match.
- * Blocking; single use.
+ * Checks that all brokers can use the same object store. The check has three phases, each finished by all brokers
+ * before the next: write a test object, list the objects, and delete the test object. So a broker whose listing lacks
+ * another's object has a different store, even if their URLs match. It blocks, and an instance serves one check.
  */
 public final class ObjectStoreAccessCheck {
     private final long checkId;

@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lists the objects of a cluster's topics in remote storage, and finds those that no manifest references. Keys arrive
- * in partition and offset order, so it holds only one listing, one manifest and one page in memory. Blocking; not
- * thread-safe.
+ * Lists the objects of a cluster's topics in remote storage, and finds the objects that no manifest (a partition's list
+ * of its objects) references. Keys arrive in partition and offset order, so only one key listing, one manifest and one
+ * manifest page are in memory at a time. Blocking; not thread-safe.
  */
 final class OrphanedObjectScanner {
     /** Other keys of the cluster, such as its backups of metadata, belong to no topic. */
@@ -32,7 +32,11 @@ final class OrphanedObjectScanner {
         private String key = "";
         private Optional<List<RemoteObject>> entries = Optional.empty();
 
-        /** Empty if it is missing or damaged. It has just been replaced then, or was reported with its partition. */
+        /**
+         * Returns the entries listed under the key, downloading them unless the previous call used the same key.
+         * Returns empty if that object is missing or damaged: it has then just been replaced, or was already reported
+         * with its partition.
+         */
         Optional<List<RemoteObject>> of(String wanted, Download download) throws ObjectStoreException {
             if (!key.equals(wanted)) {
                 key = wanted;

@@ -8,8 +8,9 @@ import io.lograft.metadata.command.RemoteExtent;
 import java.util.List;
 
 /**
- * Checks that a remote manifest is consistent with its pages, and with its pointer in the metadata. Each method throws
- * at the first fault. Pure.
+ * Checks that a manifest, the list of a partition's objects in remote storage, agrees with the pages that hold parts of
+ * that list, and with the cluster metadata's reference to the manifest. Each method throws at the first inconsistency.
+ * Pure.
  */
 final class RemoteManifestValidator {
     private RemoteManifestValidator() {}

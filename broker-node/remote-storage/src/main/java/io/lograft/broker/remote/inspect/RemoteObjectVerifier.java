@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Downloads the parts of an object, and compares them with its entry in the manifest. Blocks. */
+/**
+ * Verifies one log object in remote storage: downloads its index and batches, and compares them with the object's entry
+ * in the partition's manifest (its list of objects). The methods block.
+ */
 record RemoteObjectVerifier(AsyncObjectStore store, RemoteObject object) {
     /** Verifies the object's size and all that follows its batches, with one request. */
     RemoteObjectIndex footer() throws ObjectStoreException {

@@ -14,11 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Verifies one partition's objects in remote storage from an offset on, until its {@link BucketVerificationStep} is
- * over. Blocking; not thread-safe.
+ * Verifies one partition's objects in remote storage from a given offset, until the {@link BucketVerificationStep}
+ * reaches its limit of time or findings. Blocking; not thread-safe.
  *
- * <p>The leader may drop and delete an object meanwhile. So a missing key is a problem only if the metadata still name
- * it afterwards. Otherwise the verification continues with the newer manifest.
+ * <p>The partition's leader may delete an object during the verification. So a missing object is a problem only if the
+ * latest metadata still refers to it. Otherwise the verification continues with the partition's newer manifest (its
+ * list of objects).
  */
 final class RemotePartitionVerifier {
     /** The chunks that are in memory at a time. */
@@ -70,7 +71,10 @@ final class RemotePartitionVerifier {
         }
     }
 
-    /** False if the step is over, or the manifest is out of date. */
+    /**
+     * Verifies the manifest entries in the remaining offset range. Returns false if it stopped early, because the
+     * current verification step is over or the manifest is out of date.
+     */
     private boolean verifyEntries(List<RemoteObject> entries) throws ObjectStoreException {
         for (RemoteObject entry : entries) {
             if (entry.nextOffset() > offset && offset < endOffset && (step.isOver() || !verifyEntry(entry))) {

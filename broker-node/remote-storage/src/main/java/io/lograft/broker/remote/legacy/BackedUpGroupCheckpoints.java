@@ -20,11 +20,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The offset history that a legacy backup keeps for a stage: a group that writes transactional output, or a queue that
- * writes dead letters. That output may be uploaded long after the offsets are saved. So a restore uses the newest
- * checkpoint whose output has reached the store.
+ * The history of one group's offsets in a backup of the legacy format. It is kept for a consumer group that writes to
+ * other topics in transactions, and for a queue that writes dead letters. Such output may be uploaded long after the
+ * offsets are saved. So a restore uses the newest saved offsets (checkpoint) whose output has reached remote storage.
  *
- * @param checkpoints the oldest first
+ * @param checkpoints the saved offsets, oldest first
  */
 public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs, List<Checkpoint> checkpoints) {
     /**
@@ -41,7 +41,10 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
         public static final Checkpoint START =
                 new Checkpoint(List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
 
-        /** True if these topics have uploaded all that was written to them for the records below the offsets. */
+        /**
+         * Returns whether the selected output topics have uploaded everything that the group wrote for the input below
+         * this checkpoint's offsets.
+         */
         public boolean isCovered(Predicate<TopicId> topics, SurvivingEpochEndOffsets uploaded) {
             return ends.entrySet().stream()
                     .filter(end -> topics.test(end.getKey().topic()))

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Periodically backs up the group and queue offsets that this broker coordinates, until the metadata version supports
- * restore points. Owned by: the context's loop.
+ * Periodically backs up the group and queue offsets that this broker coordinates. It runs only while the metadata
+ * version is too old for restore points, the cluster-wide offset backups that replace it. Owned by: the backup event
+ * loop.
  */
 public final class LegacyOffsetBackupScheduler implements BackupProgress {
     private static final long TICK_MS = 2_000;

@@ -14,12 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The newest legacy offset backups of all coordinator partitions, merged, for either groups or queues.
+ * The backed-up offsets of all groups or of all queues, in the format before metadata version 7. It merges the newest
+ * backup of each coordinator partition.
  *
- * @param stages one for each coordinator's partition. A queue is spread over several of them
- * @param stagesOfOffsets the stage that was saved together with an offset, by its group and partition
- * @param leaderEpochs of each offset's partition when it was saved, where that is known
- * @param timeMs when the newest was written; 0 if there is none
+ * @param stages the checkpoints of groups or queues that write their results to other topics, separately for each
+ *     coordinator partition. A queue is spread over several such partitions
+ * @param stagesOfOffsets the checkpoints that were saved together with an offset, by its group and partition
+ * @param leaderEpochs the leader epoch of each offset's partition when it was saved, where that is known
+ * @param timeMs when the newest backup was written; 0 if there is none
  * @param notes sentences about backups that could not be read
  */
 public record LegacyOffsetBackupSet(

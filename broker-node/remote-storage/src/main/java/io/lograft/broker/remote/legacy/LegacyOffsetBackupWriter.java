@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the offset backups of one coordinator partition during one leader epoch, before metadata version 7. It starts
- * from the checkpoints that the previous coordinator saved. Owned by: the context's loop.
+ * Backs up the committed offsets of one coordinator partition to remote storage, in the format used before metadata
+ * version 7. An instance serves one leader epoch, and continues from the previous coordinator's last backup. Owned by:
+ * the event loop of its {@code BackupContext}.
  */
 final class LegacyOffsetBackupWriter {
     private static final int KEPT = 2;

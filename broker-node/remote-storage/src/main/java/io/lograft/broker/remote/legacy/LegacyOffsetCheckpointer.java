@@ -22,10 +22,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Updates the offset checkpoints ({@link BackedUpGroupCheckpoints}) of one coordinator partition from one legacy backup
- * to the next. A checkpoint pairs a group's offsets with the end offsets of its output topics. Pure.
+ * Computes the checkpoints ({@link BackedUpGroupCheckpoints}) for a coordinator partition's next offset backup in the
+ * legacy format, starting from the previous backup. A checkpoint pairs a group's offsets with the end offsets of the
+ * topics that the group writes to. A restore can then pick offsets whose output has been uploaded. Pure.
  *
- * @param ends the high watermarks of the outputs, read after the offsets. Partitions that did not respond are missing
+ * @param ends the high watermarks of the output topics, read after the group offsets. Partitions that did not respond
+ *     are missing
  */
 record LegacyOffsetCheckpointer(ClusterImage image, Map<PartitionId, Long> ends, long wallMs) {
     /** With the default intervals, a stage needs 16. */

@@ -29,9 +29,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the offsets at which groups and queues resume when a cluster without a restore point is restored. Offsets are
- * saved far more often than records are uploaded. So a saved offset may cover work whose output is lost, and is rewound
- * to repeat that work. Pure.
+ * Chooses the offsets at which groups and queues resume when a cluster is restored without a restore point (a backup of
+ * offsets that is consistent with the uploaded records). The legacy backups used instead save offsets far more often
+ * than records are uploaded. A saved offset may therefore cover input whose output was never uploaded and is lost. Such
+ * an offset is rewound where possible, so that the input is processed again. Otherwise the group is reported as at
+ * risk. Pure.
  */
 public final class LegacyOffsetRestorePlan {
     private final ClusterImage saved;
@@ -205,7 +207,7 @@ public final class LegacyOffsetRestorePlan {
                         .orElse(false);
     }
 
-    /** True for a topic that comes back without its records. */
+    /** Returns true if the topic is restored without its records. */
     private boolean isEmptied(TopicId id) {
         return topics.containsKey(id) && !isUploaded(id);
     }

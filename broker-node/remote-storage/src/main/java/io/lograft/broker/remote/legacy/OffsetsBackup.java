@@ -16,8 +16,10 @@ import java.util.TreeMap;
  * A backup of the offsets in one partition of {@code __consumer_offsets} or {@code __share_group_state}, in the format
  * before metadata version 7.
  *
- * @param stages empty before metadata version 6, when it was not known what the groups write to
- * @param leaderEpochs of the offsets' partitions at that time. They are stored only together with the stages
+ * @param stages the checkpoints of groups that write their results to other topics; empty before metadata version 6,
+ *     when it was not known what the groups write to
+ * @param leaderEpochs the leader epochs of the offsets' partitions at the time of the backup; stored only together with
+ *     {@code stages}
  */
 public record OffsetsBackup(
         List<BackedUpGroupOffset> offsets,

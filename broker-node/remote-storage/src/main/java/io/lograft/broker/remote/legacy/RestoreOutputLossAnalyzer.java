@@ -18,11 +18,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the groups and queues whose output may be lost when a deleted topic is restored. They may be running, so it
- * only reports them, with the offsets from which they would write that output again. It reports every writer, because
- * no backup is sure to have the latest offsets. A sealed topic needs none of this.
+ * Finds the consumer groups and queues that wrote to a deleted topic, in transactions or as dead letters. Their latest
+ * output may be missing when the topic is restored from remote storage.
  *
- * @param image from before the restore
+ * <p>These writers may still be running, so they are not rewound. They are only reported, if possible with the offsets
+ * from which they would write the missing output again. Every writer that the backups name is reported, because no
+ * backup is sure to have the latest offsets. The analysis is unnecessary for a sealed topic, which keeps its replicas
+ * after deletion until all records are uploaded.
+ *
+ * @param image the cluster metadata before the restore
  */
 public record RestoreOutputLossAnalyzer(ClusterImage image, TopicId topic, String topicName) {
     private static final String UNKNOWN_WRITERS = "the backups cannot tell which groups wrote to it: ";

@@ -4,8 +4,9 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 
 /**
- * Looks up the offset up to which a leader epoch's records survive a restore. A restore reuses offsets, so a backed-up
- * offset is compared with this, and never with the partition's end.
+ * Looks up the offset up to which a leader epoch's records survive a restore from remote storage. After a restore, the
+ * partition grows past the offsets of the lost records, and before metadata version 7 it reuses them. So a group's
+ * backed-up offset must be compared with this epoch end offset, never with the partition's current end.
  */
 public interface SurvivingEpochEndOffsets {
     /** Where the records of this leader epoch and the earlier ones end. */

@@ -1,9 +1,10 @@
 package io.lograft.broker.remote.point;
 
 /**
- * The reason why the next restore point cannot be completed yet.
+ * The reason why the next restore point cannot be completed yet. A restore point is a backup of all groups' offsets,
+ * saved once the records before those offsets are in remote storage.
  *
- * @param text a clause for operators, which names the partitions
+ * @param text a clause for operators, which names the affected partitions
  */
 public record RestorePointBlockedReason(Cause cause, String text) {
     /** The label of the metric, and so of the alert. */

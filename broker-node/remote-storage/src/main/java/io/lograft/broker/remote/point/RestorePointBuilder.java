@@ -27,12 +27,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Builds one restore point: reads the committed offsets, then the high watermarks, and waits until those are uploaded.
- * A client commits only after its output is acknowledged, so that output lies below the high watermarks, and no
- * restored offset skips input. Pure.
+ * Builds one restore point: a backup of all groups' offsets that is consistent with the records in remote storage. It
+ * reads the committed offsets, then the high watermarks, and waits until the logs are uploaded up to those watermarks.
+ * A client commits an input offset only after its output is acknowledged. So the output is below the watermarks, and no
+ * restored offset skips input whose output was lost. Pure.
  *
- * <p>A response never becomes invalid with age, so a step repeats only the missing queries. Nothing is persisted: if
- * the broker dies, the previous point still holds, and another broker starts a new one.
+ * <p>Offsets that were read stay valid however old they are, so a retry repeats only the queries without a response.
+ * Progress is not persisted: if this broker dies, the previous restore point still holds, and another broker starts a
+ * new one.
  */
 public final class RestorePointBuilder {
     /** The steps, in order. Each begins when the previous one has all its responses. */
@@ -143,7 +145,7 @@ public final class RestorePointBuilder {
                 .isPresent();
     }
 
-    /** True if a restore point has the topic's records. */
+    /** Returns true if the topic's records are uploaded to remote storage, so that a restore point covers them. */
     public static boolean uploads(TopicImage topic) {
         return TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY;
     }

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * A size-limited cache of the batch positions (the outline) within previously downloaded remote chunks. An object's
- * index locates only whole chunks. With an outline, a reader that needs one batch downloads a small piece, and can
- * still verify it. Thread-safe.
+ * A size-limited cache of the positions of batches within chunks that were downloaded from remote storage earlier. A
+ * remote object's own index locates only whole chunks. With a chunk's cached positions (its outline), a reader that
+ * needs one batch can download and verify just a small piece of the chunk. Thread-safe.
  */
 final class RemoteBatchPositionCache {
     /** A piece has whole batches up to this size, or one larger batch. A smaller download would not be faster. */

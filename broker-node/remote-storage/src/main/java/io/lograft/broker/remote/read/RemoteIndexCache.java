@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A size-limited LRU cache of manifests, pages and object indexes from remote storage. It locates the chunk that holds
- * an offset. Thread-safe.
+ * A size-limited LRU cache of the lookup structures of remote storage: manifests (lists of a partition's objects),
+ * manifest pages, and the index of each object. It locates the chunk of an object that holds a given offset.
+ * Thread-safe.
  */
 final class RemoteIndexCache {
     private static final int ENTRY_BYTES = 256;

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates the timestamps of remote records from cached manifests and pages, to report lag in seconds. Missing ones
- * are loaded for a later estimate. A failed load only leaves the estimate rough, because reads and uploads already
+ * Estimates the timestamps of records in remote storage, to report lag in seconds. It uses only the manifests (lists of
+ * a partition's remote objects) and manifest pages that are cached, and starts loading missing ones for a later
+ * estimate. If a load fails, the estimate stays rough. The failure is not reported, because reads and uploads already
  * report store failures. Thread-safe.
  */
 final class RemoteTimestampEstimator {

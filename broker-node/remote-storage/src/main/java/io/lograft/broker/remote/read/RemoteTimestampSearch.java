@@ -22,8 +22,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds offsets by timestamp in remote storage. The pointer, the manifest and the index each hold the greatest
- * timestamp of what they list, so a search downloads one chunk, or none if the time is after all uploads. Thread-safe.
+ * Finds offsets by timestamp in remote storage. The greatest timestamp is known at three levels: for the whole remote
+ * log in the cluster metadata, for each object in the partition's manifest, and for each chunk of batches in the
+ * object's index. So a search downloads one chunk, or none if the timestamp is later than all uploaded records.
+ * Thread-safe.
  */
 final class RemoteTimestampSearch implements RemoteTimestampLookup {
     /** What a search looks for. */
@@ -158,7 +160,10 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
             });
         }
 
-        /** Of a chunk's records from the start on with this timestamp or a later one: the first, and the greatest. */
+        /**
+         * Searches a chunk for records at or after both the start offset and {@code timestampMs}. Returns the first
+         * match and, if it is another record, the match with the greatest timestamp.
+         */
         private CompletableFuture<List<OffsetAndTime>> firstAndGreatest(
                 RemoteObject object, RemoteObjectIndex.Chunk chunk, long timestampMs) {
             return downloader.chunk(object, chunk).thenCompose(batches -> {

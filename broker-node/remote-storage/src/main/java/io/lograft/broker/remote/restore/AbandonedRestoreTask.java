@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Continues a cluster's restore that has made no progress for 30 seconds, because its broker has probably died. If that
- * broker still works on it, the two only repeat each other's steps. Owned by: the restore's loop.
+ * Resumes a cluster restore that has made no progress for 30 seconds, because the broker that ran it has probably died.
+ * If that broker is still at work, no harm is done: the two brokers only repeat each other's steps. Owned by: the
+ * restore's loop.
  */
 final class AbandonedRestoreTask implements ClusterTask {
     private static final long ABANDONED_AFTER_MS = 30_000;

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs loops whose iterations return futures. An already completed future does not deepen the stack. Stateless and
- * thread-safe.
+ * Runs asynchronous loops, in which each iteration returns a future. Iterations that complete immediately do not deepen
+ * the call stack. Stateless and thread-safe.
  */
 final class AsyncLoops {
     private AsyncLoops() {}

@@ -24,8 +24,10 @@ import java.util.stream.Stream;
 /**
  * The newest readable backups of one cluster's metadata, offsets and schemas, as loaded for a restore.
  *
- * @param groups empty if there is a restore point, as are the queues
- * @param schemasClusterId the cluster that has saved the schemas. It is an ancestor if this one has saved none yet
+ * @param groups the groups' offsets in the legacy backup format. Like {@code queues}, it is empty if there is a restore
+ *     point, which holds the positions of all groups and queues
+ * @param schemasClusterId the cluster that has saved the schemas. If the backed-up cluster has saved none yet, this is
+ *     a cluster from which it was restored
  * @param notes sentences about backups that could not be read
  */
 record ClusterBackup(

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores another cluster's backup into this empty cluster, by executing {@link ClusterRestoreSteps}. If its broker
- * dies, another broker resumes it. Owned by: the context's loop, but any thread may call {@link #run}.
+ * Restores another cluster's backup into this empty cluster, by executing {@link ClusterRestoreSteps}. If the broker
+ * that runs the restore dies, another broker resumes the work. Owned by: the event loop passed in with its context, but
+ * any thread may call {@link #run}.
  */
 public final class ClusterRestore {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRestore.class);

@@ -31,12 +31,16 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Decides the next step of a cluster's restore. The progress is stored where the steps take effect: in the metadata, and
- * at the coordinators. So a new instance, on any broker, skips what is done and continues. Pure.
+ * Decides the next step in restoring a cluster from a backup. Progress is stored where the steps take effect: in the
+ * metadata, and at the coordinators. So a new instance, on any broker, skips the finished steps and continues. Pure.
  *
  * <pre>
- * number ─▶ schemas ─▶ begin ─▶ settings ─▶ users and ACLs ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
+ * number ─▶ schemas ─▶ begin ─▶ settings ─▶ users and ACLs
+ *        ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
  * </pre>
+ *
+ * <p>The first step claims a number for this restore. "Begin" and "finish" record the restore's state in the metadata.
+ * The manifests (each partition's list of remote objects) are copied and adopted in batches.
  */
 final class ClusterRestoreSteps {
     /** An interruption costs the work on so many partitions or groups at most. */
@@ -242,7 +246,10 @@ final class ClusterRestoreSteps {
                 .forEach(some -> due.add(new Step.RestoreOffsets(some)));
     }
 
-    /** What an earlier run has adopted counts, as a source that still runs may have uploaded more since. */
+    /**
+     * Returns the plan for restoring group offsets. If an earlier attempt has already adopted the remote logs, the plan
+     * uses the ranges adopted then, because a source cluster that still runs may have uploaded more since.
+     */
     OffsetRestorePlan offsetPlan(ClusterImage image) {
         SortedMap<PartitionId, RemoteExtent> extents = plan.extents();
         if (phase != Phase.NUMBER) {

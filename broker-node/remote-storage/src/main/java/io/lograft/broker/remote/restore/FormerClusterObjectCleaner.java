@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes, once a day, what is left in the bucket of clusters that a restore has taken over: their backups, and objects
- * whose records this cluster has deleted or uploaded again. No later manifest can reference such a key, so no partition
- * leader is involved. Owned by: the context's loop.
+ * Deletes, once a day, the obsolete remote storage objects of former clusters whose data this cluster took over in a
+ * restore. These are the former clusters' backups, and objects whose records this cluster has since deleted or uploaded
+ * again. No partition's manifest can reference such an object again, so partition leaders need not be involved. Owned
+ * by: the loop of its {@code RestoreContext}.
  */
 public final class FormerClusterObjectCleaner implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(FormerClusterObjectCleaner.class);
@@ -89,7 +90,10 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
         });
     }
 
-    /** False if it has to be repeated. */
+    /**
+     * Cleans up the objects of the clusters that this cluster has taken over. Completes with false if the takeover is
+     * not backed up yet, so that the call must be repeated.
+     */
     private CompletableFuture<Boolean> sweep(ClusterImage image) {
         return isTakeOverBackedUp(image.clusterId())
                 .thenCompose(isBackedUp -> isBackedUp

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives groups and queues their saved offsets. An offset that a group already has stays, so a call may be repeated.
- * A call fails with a {@link RequestFailedException}. Safe for use by several threads.
+ * Restores the offsets of consumer groups and queues (share groups) from a backup. It never overwrites an offset that a
+ * group already has, so a call may be repeated. Failures are reported as {@link RequestFailedException}. Thread-safe.
  */
 public interface GroupOffsetRestorer {
     CompletableFuture<Void> commit(String group, List<BackedUpGroupOffset> offsets);

@@ -19,16 +19,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Updates the manifest pointers in restored, older metadata to the newest manifests in remote storage. Otherwise a
- * leader would treat all later uploads as orphans, and delete them. No broker of the cluster may run meanwhile.
+ * Updates cluster metadata that was restored from a backup, so that each partition points to its newest manifest (list
+ * of uploaded objects) in remote storage. Otherwise a leader would treat all uploads since the backup as orphans, and
+ * delete them. No broker of the cluster may run meanwhile.
  *
- * @param image the metadata with those pointers
+ * @param image the metadata with the updated manifest pointers
  * @param movedCount how many pointers have changed
  * @param notes sentences for the operator
  */
 public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<String> notes) {
 
-    /** True if the cluster of these metadata has used remote storage, or was about to. */
+    /** Returns true if this metadata image shows that the cluster has used remote storage, or was about to. */
     public static boolean isNeeded(ClusterImage old) {
         return old.remote().logs().stream().anyMatch(RemoteLogRecord::hasManifest)
                 || old.hostedTopics().stream()

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Adds to a metadata backup the topics and partitions that were created after it, from their manifests in remote
- * storage. Pure.
+ * Adds to a metadata backup the topics and partitions that were created after it, using their manifests (lists of
+ * uploaded objects) in remote storage. Pure.
  */
 final class PostBackupTopicRecovery {
     private static final int NAME_CHARS_KEPT = 200;

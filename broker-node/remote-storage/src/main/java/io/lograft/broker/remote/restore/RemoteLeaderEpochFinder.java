@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the start offsets of leader epochs in remote objects that no manifest describes. They must be exact, because
- * consumers' positions are compared with them. Epochs never decrease, so a binary search downloads only a few chunks
- * for each.
+ * Finds the start offsets of leader epochs during a restore, by reading remote storage objects that no manifest (a
+ * partition's list of uploaded objects) describes. The offsets must be exact, because consumers' positions are compared
+ * with them. Epochs never decrease along a log, so a binary search downloads only a few chunks for each epoch.
  *
- * @param chain ascending, without gaps
+ * @param chain the objects in ascending offset order, without gaps
  */
 record RemoteLeaderEpochFinder(RemoteObjectDownloader downloader, List<RemoteObject> chain) {
     /** The epochs of the offsets from {@code from} to below {@code end}. It has none if those are lost. */

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reconstructs the sequence of a partition's remote objects when its manifest is lost. An object holds only committed
- * records, and an upload begins only where a committed one ended. So the chain can be followed backwards from the last
- * object. Pure.
+ * Reconstructs the sequence of a partition's objects in remote storage when the manifest that lists them is lost. An
+ * object holds only committed records, and an upload begins only at the end offset of an upload that was committed to
+ * the cluster metadata. So the sequence can be followed backwards from the last object. Pure.
  */
 final class RemoteObjectChainSelector {
     private static final Comparator<RemoteObject> BY_EPOCH =

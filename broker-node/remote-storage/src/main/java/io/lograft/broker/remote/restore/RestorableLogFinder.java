@@ -24,16 +24,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the restorable log of each partition of a lost cluster in remote storage. A lost manifest is rebuilt from the
- * objects.
+ * Finds, for each partition of a lost cluster, the log that can be restored from remote storage. If a partition's
+ * manifest (its list of objects) is missing, it is rebuilt from the objects.
  *
- * @param saved the cluster's metadata. Uploads cause no backup, so its pointers may be far behind
+ * @param saved the lost cluster's metadata backup. It may refer to much older manifests, because uploading records does
+ *     not trigger a metadata backup
  */
 record RestorableLogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
     /**
-     * What one partition yields, and what the operator has to know about it.
+     * The restorable log found for one partition, if any, with notes for the operator.
      *
-     * @param leavesRecords some of its objects cannot be used, because one beside them is lost
+     * @param leavesRecords true if some of the partition's objects cannot be used, because an adjacent object is lost
      */
     record Found(PartitionId id, Optional<RestorableRemoteLog> log, List<String> notes, boolean leavesRecords) {
         Found(PartitionId id, Optional<RestorableRemoteLog> log) {
@@ -115,7 +116,10 @@ record RestorableLogFinder(BucketReader bucket, ClusterImage saved, long wallMs)
         });
     }
 
-    /** Empty if an object is lost between the manifest's and the last one. */
+    /**
+     * Returns the manifest's log, extended by the later objects up to {@code last}. The result is empty if an object in
+     * between is lost.
+     */
     private CompletableFuture<Optional<RestorableRemoteLog>> extended(
             RemoteManifest manifest, RemoteObject last, List<RemoteObject> later, List<String> missing) {
         RemoteExtent extent = manifest.extent();

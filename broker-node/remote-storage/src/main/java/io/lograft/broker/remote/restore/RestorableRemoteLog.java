@@ -11,8 +11,9 @@ import java.util.Optional;
 /**
  * A partition's log in remote storage, as a restore finds it by listing the bucket rather than from the metadata.
  *
- * @param missing the keys of the objects and pages that its manifest names, and that the store lacks
- * @param rebuilt a manifest that is not in the store, but was put together from the objects
+ * @param missing the keys of the data objects and manifest pages that the log's manifest lists, but that are not in the
+ *     bucket
+ * @param rebuilt the manifest, if it is not in the bucket and was rebuilt from the data objects
  */
 record RestorableRemoteLog(
         RemoteLogRecord pointer, RemoteManifest.Topic topic, List<String> missing, Optional<RemoteManifest> rebuilt) {
@@ -26,13 +27,19 @@ record RestorableRemoteLog(
                 RestoreManifestSelection.nameOf(pointer.manifestKey()).leaderEpoch());
     }
 
-    /** True if these metadata know that the partition has given up this manifest, which no sweep has deleted yet. */
+    /**
+     * Returns true if the image shows that the partition has abandoned this manifest, although it is not deleted from
+     * remote storage yet.
+     */
     boolean isGivenUpIn(ClusterImage image) {
         RemoteLogRecord known = image.remote().log(id());
         return !known.hasManifest() && known.generation() >= pointer.generation();
     }
 
-    /** True if these metadata have a later manifest, which the store must have lost. */
+    /**
+     * Returns true if the image names a later manifest than this one. The object store must then have lost the later
+     * manifest.
+     */
     boolean isOutdatedIn(ClusterImage image) {
         RemoteLogRecord known = image.remote().log(id());
         return known.hasManifest()

@@ -14,10 +14,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What restores use of the broker. Nothing in a restore blocks. Safe for use by several threads.
+ * The broker components that a restore from remote storage depends on. No step of a restore blocks. Thread-safe.
  *
- * @param loop has the timers
- * @param work continues after each answer, as planning takes a while in a large cluster
+ * @param loop the event loop that runs the timers
+ * @param work the executor on which the restore continues after each response, because planning takes a while in a
+ *     large cluster
  */
 public record RestoreContext(
         Supplier<ClusterImage> image,

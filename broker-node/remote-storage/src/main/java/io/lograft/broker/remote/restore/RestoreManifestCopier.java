@@ -17,9 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Copies a restored partition's manifest and pages to this cluster's prefix, still referencing the source's objects.
- * That is needed because a running source deletes its manifest after each upload. One instance serves one restore, and
- * copies objects one at a time.
+ * Copies a restored partition's manifest (the list of its objects in remote storage), with the sub-lists called pages,
+ * to this cluster's key prefix. The copy still references the source cluster's objects. It is needed because a running
+ * source cluster deletes its previous manifest after each upload. One instance serves one restore, and copies objects
+ * one at a time.
  */
 final class RestoreManifestCopier {
     private final RestoreContext context;

@@ -17,10 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Selects which of a partition's manifests in the bucket to restore from, when no pointer in the metadata can be used.
+ * Selects which of a partition's manifests (lists of its remote objects) to restore from, when the cluster metadata
+ * refers to no usable one.
  *
  * @param chosen empty if there is no manifest, or none is readable
- * @param unreadable why the last one that was tried cannot be read
+ * @param unreadable why the last manifest that was tried cannot be read
  */
 record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<String> unreadable) {
     static final Comparator<String> OLDEST_FIRST = Comparator.comparing(

@@ -82,7 +82,10 @@ final class RestoreReport {
         return report;
     }
 
-    /** Empty if the schemas are restored, or if nothing shows that the source had any. */
+    /**
+     * Returns a warning that schemas are missing, or empty if they are restored or nothing shows that the source
+     * cluster had any.
+     */
     private static Optional<String> ofMissingSchemas(ClusterBackup backup) {
         Collection<TopicImage> topics = backup.image().topics();
         boolean hadRegistry =
@@ -102,7 +105,10 @@ final class RestoreReport {
                         : note + "; these topics validate records by them: " + Amount.some(validated));
     }
 
-    /** What comes back of a topic with these pointers. */
+    /**
+     * Describes what can be restored of a deleted topic, given the metadata records that locate its partitions in
+     * remote storage.
+     */
     static RestorableTopic.Builder ofTopic(DeletedTopicRecord topic, Collection<RemoteLogRecord> pointers) {
         List<RemoteExtent> extents = pointers.stream()
                 .filter(pointer -> pointer.id().partition() < topic.partitionCount())

@@ -7,9 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
- * Gives each restore in a bucket a sequence number, stored as the key {@code CLUSTER/restored/NUMBER}. A backup may be
- * restored twice, and does not know which offsets and schema ids the first restored cluster has used. So these jump
- * forward once for each restore since the source's own.
+ * Numbers the cluster restores that are made from one remote storage bucket. Each number is stored as the key
+ * {@code CLUSTER/restored/NUMBER}.
+ *
+ * <p>A restored cluster skips its offsets and schema ids forward to avoid reusing any. But one backup may be restored
+ * twice, and does not show which values the first restored cluster has used. So the cluster skips once for each
+ * restore, including its own, since the last one that the backup knows of.
  */
 record RestoreSequenceAllocator(BucketReader bucket) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,6}");

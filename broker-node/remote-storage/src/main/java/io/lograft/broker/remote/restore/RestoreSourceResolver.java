@@ -56,7 +56,7 @@ record RestoreSourceResolver(Optional<String> ownUrl, BucketReader bucket) {
         return backups.firstKey();
     }
 
-    /** What follows the broker's own URL. */
+    /** Returns the part of the URL that follows this broker's {@code remote.storage.url}, if any. */
     private Optional<String> namedIn(String url) {
         String own = trimmed(ownUrl.orElseThrow(() -> RestoreFailures.failed(
                 "this broker has no remote.storage.url; start all brokers with the URL of the backup")));

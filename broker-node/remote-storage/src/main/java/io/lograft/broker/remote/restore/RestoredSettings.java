@@ -18,7 +18,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The settings, users, ACLs and quotas that a backup adds to a cluster. What the cluster has already stays. Pure. */
+/**
+ * The settings, users, ACLs and quotas that a restore adds to a cluster from a backup. Entries that the cluster already
+ * has are not overwritten. Pure.
+ */
 record RestoredSettings(ClusterImage saved, ClusterImage present) {
 
     /**
@@ -37,7 +40,10 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
         return commands;
     }
 
-    /** What holds for a topic without settings of its own once these are restored, at brokers with this configuration. */
+    /**
+     * Returns the topic defaults that will apply once the backup's settings are restored, on brokers with the given
+     * cleanup configuration.
+     */
     Map<String, String> topicDefaults(CleanupConfig configured) {
         Map<String, String> defaults = DynamicSettings.topicDefaults(saved, SettingsOwner.ALL_BROKERS);
         defaults.putAll(DynamicSettings.topicDefaults(present, SettingsOwner.ALL_BROKERS));

@@ -24,8 +24,9 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
- * Restores and purges deleted topics. Each is a step in the quorum, which keeps their settings and pointers, while the
- * coordinators keep their offsets. Safe for use by several threads.
+ * Restores or permanently purges deleted topics, by submitting metadata commands. While a deleted topic is restorable,
+ * the metadata keep its settings and the location of its data in remote storage, and the coordinators keep its
+ * committed offsets. Thread-safe.
  */
 public record TopicRestore(RestoreContext context) {
     /** The topic is back by then, and its client must hear of that before it gives the attempt up. */

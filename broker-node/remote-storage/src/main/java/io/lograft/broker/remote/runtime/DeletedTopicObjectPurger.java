@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the objects of deleted topics after a delay, one topic at a time. The task owner does it.
- * Each step can be repeated, so it does no harm if two brokers do it for a while. Owned by: the context's loop.
+ * Deletes the remote storage objects of deleted topics after a delay, one topic at a time. It runs on the one broker
+ * that is chosen for cluster-wide tasks. Each step is idempotent, so it does no harm if two brokers run it for a while.
+ * Owned by: the remote storage loop.
  */
 final class DeletedTopicObjectPurger implements ClusterTask {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopicObjectPurger.class);

@@ -16,11 +16,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Rebuilds the entries of a lost manifest from a partition's objects in remote storage, from the remote end back to the
- * start.
+ * Rebuilds a partition's lost manifest (its list of objects in remote storage) from the objects themselves, working
+ * backwards from the last uploaded offset.
  *
- * <p>An upload begins only at a remote end. So of the objects that end where a committed one begins, that with the
- * latest leader epoch has the committed records. One search is used by one thread at a time.
+ * <p>Each upload begins where the last committed upload ended, but failed uploads may have left other objects behind.
+ * So the predecessor of a committed object must end where that object begins. If several do, the one with the latest
+ * leader epoch has the committed records. An instance runs one search, on one thread at a time.
  */
 final class LostManifestRebuilder {
     /** How many objects are opened for one step. Only failed uploads lie between the right ones. */

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the tiered storage of one led partition: feeds snapshots of the local log to its {@link RemoteLog}, and
- * carries out the effects. Owned by: the context's loop.
+ * Runs tiered storage for one partition that this broker leads. It passes snapshots of the local log to the
+ * {@link RemoteLog} state machine, and performs the operations, such as uploads, that the state machine requests. Owned
+ * by: the remote storage loop.
  */
 final class RemoteLogRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteLogRuntime.class);

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Creates, ticks and stops a {@link RemoteLogRuntime} for each partition that this broker leads and that uses remote
- * storage. Owned by: the context's loop, except for the public methods, which any thread may call.
+ * Creates, periodically runs and stops a {@link RemoteLogRuntime} for each partition that this broker leads and that
+ * uses remote storage. Owned by: the remote storage loop, except for the public methods, which any thread may call.
  */
 public final class RemoteLogScheduler {
     private static final long TICK_MS = 1_000;
@@ -66,7 +66,7 @@ public final class RemoteLogScheduler {
         return overdueMs;
     }
 
-    /** What the partitions that are led here have in remote storage. */
+    /** Returns the bytes in remote storage of all partitions that this broker leads. */
     public long sizeBytes() {
         return sizeBytes;
     }

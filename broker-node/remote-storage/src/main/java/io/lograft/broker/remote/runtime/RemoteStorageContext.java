@@ -17,12 +17,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the parts of {@link RemoteLogScheduler} use of the broker.
+ * The broker dependencies that {@link RemoteLogScheduler} and its components need for tiered storage.
  *
  * @param self this broker's present registration
- * @param loop owns all state of this package
- * @param logReaders read the batches for uploads, which may wait for the disk
- * @param random makes keys unique
+ * @param loop the event loop that owns all state of this package
+ * @param logReaders the threads that read the batches for uploads, which may wait for the disk
+ * @param random makes object keys unique
  */
 public record RemoteStorageContext(
         Supplier<BrokerRef> self,

@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Catches a new leader's log up with remote storage when it is behind the uploaded end. A tiered log restarts at that
- * end, with the last object's producer state. A compacted log is refilled from its backup, as compaction needs all
- * records. Transactions left open below the remote end get the outcomes that the objects show. Owned by: the context's
- * loop.
+ * Brings a new leader's log up to date when it ends before the partition's data in remote storage does. A tiered log
+ * restarts at the remote end offset, with the producer state from the last uploaded object. A compacted log is instead
+ * refilled from its backup, because compaction needs all records. Transactions still open below the remote end offset
+ * are committed or aborted as the uploaded objects show. Owned by: the remote storage event loop.
  */
 final class RemoteStorageLeaderCatchUp {
     private static final long RETRY_MS = 5_000;

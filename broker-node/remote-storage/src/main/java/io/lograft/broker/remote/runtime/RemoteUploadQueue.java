@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the uploads of all partitions to remote storage, in request order and within the broker's rate limit. Only a few
- * run at a time, because each holds its object in memory. Owned by: the context's loop.
+ * uploads run at a time, because each holds its object in memory. Owned by: the event loop of its
+ * {@code RemoteStorageContext}.
  */
 public final class RemoteUploadQueue {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteUploadQueue.class);

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Identifies a partition that this broker leads and uploads to remote storage, in one leader epoch.
  *
- * @param name for messages
+ * @param name the partition's name, as shown in messages
  */
 record TieredLeaderPartition(RemoteStorageContext context, PartitionId id, String name, int leaderEpoch) {
     /** Looked up each time, because a replica that moves to another directory gets another runtime. */

@@ -34,10 +34,11 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Keeps objects in a bucket of S3. Each is written by one plain PUT, so no multipart upload can be left over.
+ * The object store implementation for an S3 bucket. Each object is written with a single PUT, so no incomplete
+ * multipart upload can be left behind.
  *
- * <p>Every call has a limit for its whole duration, which grows with its bytes. A socket's timeout would end neither an
- * upload that the store does not read, nor a download that trickles.
+ * <p>Every call has an overall timeout, which grows with the bytes to transfer. A socket timeout would not be enough:
+ * it ends neither an upload that S3 has stopped reading, nor a very slow download.
  */
 public final class S3Store implements ObjectStore {
     /** A transfer that is slower counts as stalled. */
@@ -244,7 +245,9 @@ public final class S3Store implements ObjectStore {
         }
     }
 
-    /** False if the store has no such request, as with Google's. */
+    /**
+     * Deletes the objects with one request. Returns false if the store, like Google's, does not support that request.
+     */
     private boolean deleteTogether(List<ObjectIdentifier> objects, AwsRequestOverrideConfiguration options) {
         List<S3Error> errors;
         try {

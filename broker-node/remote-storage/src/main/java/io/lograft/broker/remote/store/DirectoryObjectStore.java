@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * An object store in a local or shared directory, with one file per object. A file is written under a temporary name
- * and then renamed. One that a crash leaves under that name is listed, so that it is deleted like a failed upload.
+ * and then renamed. A temporary file that a crash leaves behind appears in listings, so that it is cleaned up like the
+ * object of a failed upload.
  */
 public final class DirectoryObjectStore implements ObjectStore {
     /** Follows the key in the name of a file that is being written. */

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
  * there would be hidden once the disk is back. It checks for known content, so the store needs no marker file:
  *
  * <ul>
- *   <li>If the metadata references manifests, the directory of at least one must exist.
- *   <li>Before the first upload, the store must not be empty if this broker has seen the cluster's backups in it, of
- *       which some always stay. The broker records that in its log directories.
+ *   <li>If the metadata references manifests (lists of uploaded objects), the directory of at least one must exist.
+ *   <li>Before the first upload, the store must not be empty if this broker has seen the cluster's backups in it,
+ *       because some backups are always kept. The broker records in its log directories that it has seen backups.
  * </ul>
  *
  * <p>Thread-safe.

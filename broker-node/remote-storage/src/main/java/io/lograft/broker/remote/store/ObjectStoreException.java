@@ -44,7 +44,7 @@ public final class ObjectStoreException extends Exception {
         return kind;
     }
 
-    /** True if a future has failed because an object is missing or damaged, which no retry changes. */
+    /** Returns true if the failure means that an object is missing or damaged, which no retry can fix. */
     public static boolean isLoss(Throwable failure) {
         return FutureErrors.unwrap(failure) instanceof ObjectStoreException failed && failed.kind != Kind.UNAVAILABLE;
     }

@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.store;
 
 /**
- * Limits the byte rate of either uploads to or downloads from remote storage. Each transfer is delayed until the
- * earlier ones have had their time, and idle time allows no burst. Thread-safe.
+ * Limits the byte rate of either uploads to or downloads from remote storage. A transfer waits until the earlier
+ * transfers would have finished at the allowed rate. Idle time is not saved up for a burst. Thread-safe.
  */
 public final class RemoteTransferRateLimiter {
     private final double bytesPerSecond;

@@ -1,10 +1,10 @@
 package io.lograft.broker.remote.store;
 
 /**
- * The names that error messages give to the settings of an object store. A broker has settings, and a command has
- * options in their place.
+ * The names by which error messages refer to an object store's settings. They differ by caller: a broker has
+ * configuration keys such as {@code remote.storage.url}, and a CLI command has options.
  *
- * @param url the name of the store's URL
+ * @param url the name of the setting that holds the store's URL
  * @param prefix the common beginning of all other names
  */
 public record S3SettingNames(String url, String prefix) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** What every {@link ObjectStore} does. */
 public abstract class ObjectStoreContract {
-    /** The same store throughout one test, which is empty at first. */
+    /** Returns the store under test. It starts empty, and every call within one test returns the same store. */
     protected abstract ObjectStore store();
 
     private void put(String key, String... parts) throws ObjectStoreException {

@@ -6,7 +6,10 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 
-/** Decides when a stopping broker may start to drain, and when it has given up its leaderships. Pure. */
+/**
+ * Decides when a broker in controlled shutdown may start to leave its leaderships and ISRs (to drain), and when it has
+ * given up its leaderships. Pure.
+ */
 final class ControlledShutdownRules {
     private ControlledShutdownRules() {}
 
@@ -27,7 +30,7 @@ final class ControlledShutdownRules {
         return false;
     }
 
-    /** True where no partition that this broker leads could be led by another broker instead. */
+    /** Returns true if no partition that this broker leads could be led by another broker instead. */
     static boolean isDone(ClusterImage image, BrokerId self) {
         return image.hostedTopics().stream()
                 .flatMap(topic -> topic.partitions().stream())

@@ -4,10 +4,10 @@ import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /**
- * A partition's files in a log directory on which no replica is running, such as a log just recovered or one awaiting
- * deletion.
+ * The files of a partition for which no replica is running in their log directory, such as a log just recovered or one
+ * awaiting deletion.
  *
- * @param id empty if the files lack a topic id
+ * @param id the partition's id; empty if the files lack a topic id
  */
 public record InactiveReplicaFiles(Optional<PartitionId> id, Condition condition) {
     /** The state of the files. */
@@ -26,7 +26,7 @@ public record InactiveReplicaFiles(Optional<PartitionId> id, Condition condition
         UNDELETED
     }
 
-    /** True from the decision to delete the files until they are gone. */
+    /** Returns true from the decision to delete the files until they are gone. */
     boolean isBeingDeleted() {
         return condition == Condition.DELETING || condition == Condition.UNDELETED;
     }

@@ -487,7 +487,10 @@ public final class ReplicaLifecycle {
         return Optional.ofNullable(location);
     }
 
-    /** True if the replica runs and is in sync, so that damaged files which were set aside for it can go. */
+    /**
+     * Returns true if the replica is running and in the ISR, so that its damaged files that were set aside can be
+     * deleted.
+     */
     public boolean isInSync() {
         if (state != State.RUNNING) {
             return false;
@@ -502,7 +505,7 @@ public final class ReplicaLifecycle {
         return Optional.ofNullable(wanted).map(ReplicaLifecycleEvent.Wanted::spec);
     }
 
-    /** True if the replica's topic has another name now, and nothing keeps its files from following. */
+    /** Returns true if the replica's topic was renamed, and the replica's state allows its files to be renamed too. */
     boolean awaitsName() {
         boolean isAtRest = state == State.RUNNING
                 || state == State.MISNAMED
@@ -533,7 +536,10 @@ public final class ReplicaLifecycle {
                 .toList();
     }
 
-    /** True where the replica is wanted, and files that need an operator keep it from running. */
+    /**
+     * Returns true if the replica is assigned to this broker, but cannot run until an operator fixes files that could
+     * not be read or deleted.
+     */
     public boolean hasUnusableFiles() {
         return wanted != null
                 && conditionIn(wanted.directory())
@@ -541,7 +547,10 @@ public final class ReplicaLifecycle {
                         .isPresent();
     }
 
-    /** False where the next start has to check the files in this directory, as they are damaged or not flushed. */
+    /**
+     * Returns false if the replica's files in this directory are damaged or not flushed, so that the next broker start
+     * has to check them.
+     */
     public boolean allowsCleanStopOf(DirectoryId directory) {
         boolean isUnsound = switch (state) {
             case KEPT_DAMAGED, HALTING, GIVEN_UP, LEAVING ->

@@ -30,7 +30,9 @@ public sealed interface ReplicaLifecycleEffect {
     /** Delete the log under the partition's name, if there is one. */
     record Delete(ReplicaLocation location) implements InDirectory {}
 
-    /** As {@link Delete}, with the same outcomes, but keep the damaged files under another name. */
+    /**
+     * Removes a damaged replica, but keeps its files under another name. It has the same outcomes as {@link Delete}.
+     */
     record SetAside(ReplicaLocation location) implements InDirectory {}
 
     /** Delete the complete copy that a move has left, if there is one. */

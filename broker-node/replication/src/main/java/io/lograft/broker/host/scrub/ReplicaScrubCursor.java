@@ -12,15 +12,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Verifies one replica from start to end for the scrub, and repairs the damage that it finds. It tries these repairs in
- * order:
+ * Chooses the steps that verify one replica from start to end and repair its damage, as part of the background scan for
+ * corruption (the scrub). It tries these repairs in order:
  *
  * <ol>
- *   <li>A patch from each live peer. That drops nothing, so it also heals replicas that are all damaged at
- *       different offsets.
- *   <li>A refill, once an in-sync peer has verified its whole log, and if writes continue without this replica.
- *   <li>A backoff, after which it starts again. The replica continues to serve its intact records. The backoff
- *       ends early if the peers change, or if the damaged records are deleted.
+ *   <li>A patch, which overwrites the damaged batches with another replica's copies, from each live peer in turn. That
+ *       drops nothing, so it also heals replicas that are all damaged at different offsets.
+ *   <li>A refill, which reports the replica as lost so that it is copied again. This requires that an in-sync peer has
+ *       verified its own whole log, and that writes can continue without this replica.
+ *   <li>A backoff, after which the repairs are tried again. The replica continues to serve its intact records. The
+ *       backoff ends early if the peers change, or if the damaged records are deleted.
  * </ol>
  *
  * <pre>

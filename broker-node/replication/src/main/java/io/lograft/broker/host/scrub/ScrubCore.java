@@ -11,13 +11,13 @@ import java.util.SequencedMap;
 import java.util.stream.Stream;
 
 /**
- * Schedules the scrub of one log directory, which verifies stored batches in the background and repairs damage.
+ * Schedules the scrub of one log directory: the background work that verifies stored batches and repairs damage.
  *
- * <p>A pass verifies the replicas in the order of their ids, each with a {@link ReplicaScrubCursor}. A walk that finds
- * damage, or cannot read its replica, leaves the pass and continues as a repair. Damage that a reader reports starts a
- * repair too. The pass and the repairs alternate, so that neither blocks the other.
+ * <p>A pass verifies the replicas in the order of their ids, each with a {@link ReplicaScrubCursor}. A replica that is
+ * damaged or unreadable is taken out of the pass, and its cursor continues as a separate repair. Damage that a reader
+ * reports starts a repair too. The pass and the repairs alternate, so that neither blocks the other.
  *
- * <p>Pure. The shell executes one step at a time, and reports its result before it calls {@link #next} again.
+ * <p>Pure. The caller executes one step at a time, and reports the result before calling {@link #next} again.
  */
 public final class ScrubCore {
     private final ScrubReplicaView facts;

@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The progress of a log directory's scrub, which is stored to survive a restart.
+ * The progress of a log directory's scrub, the background scan that finds and repairs corrupt batches. It is stored to
+ * survive a restart.
  *
- * @param beganMs when the last pass began, 0 before the first
+ * @param beganMs when the last pass over all replicas began, 0 before the first
  * @param endedMs when a pass last ended, 0 if none has
  * @param pass where the running pass continues
  * @param repairs where the repairs continue

@@ -5,9 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gives the scrub a grace period to repair damage that a reader has found, before the replica is declared lost. The
- * replica is worth keeping, because the others may be damaged at other offsets. If reads still fail after the grace
- * period, the repair has not worked and readers must not wait longer. Pure.
+ * Tracks the time that the scrub (the background verification and repair of logs) is given to repair corruption that a
+ * reader has found in a replica. Repair is tried first because the partition's other replicas may be corrupt at other
+ * offsets. If reads still fail after this grace period, the replica is declared lost, so that readers wait no longer.
+ * Pure.
  */
 public final class ScrubRepairGraceTracker {
     static final long GRACE_MS = 30_000;

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The read-only view that {@link ScrubCore} has of a log directory's replicas and of their peers. */
+/**
+ * A read-only view of a log directory's replicas and of their peers on other brokers. {@link ScrubCore} uses it in the
+ * background scan that finds and repairs corrupt batches.
+ */
 public interface ScrubReplicaView {
     /** The replicas that run in the directory. */
     Stream<PartitionId> replicas();

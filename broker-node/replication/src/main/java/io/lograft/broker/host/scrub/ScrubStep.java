@@ -4,8 +4,8 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 
 /**
- * One verification or repair step that {@link ScrubCore} chooses. The shell reports its outcome before it requests the
- * next.
+ * One step of the scrub, the background verification and repair of logs. {@link ScrubCore} chooses the step. Its caller
+ * carries the step out, and reports the outcome before requesting the next one.
  */
 public sealed interface ScrubStep {
     PartitionId id();

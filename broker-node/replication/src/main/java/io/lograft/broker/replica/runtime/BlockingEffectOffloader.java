@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Moves a replica's effects from the partition loop to a disk thread if they fsync or replay a segment. */
+/**
+ * Runs a replica's blocking actions on a disk thread, so that they do not stall the partition's event loop. An action
+ * of the replica state machine (an effect) blocks if it fsyncs or replays a segment.
+ */
 record BlockingEffectOffloader(PartitionLog log, ReplicaLoop loop)
         implements StateMachineDriver.Offloader<ReplicaEvent, ReplicaEffect> {
     @Override

@@ -64,7 +64,7 @@ public final class DiskBudget {
         return hasChanged;
     }
 
-    /** True where records are refused, until a measurement finds room. */
+    /** Returns true if the disk counts as full. Appends are then rejected until a measurement finds free space. */
     public boolean isFull() {
         return isFull;
     }

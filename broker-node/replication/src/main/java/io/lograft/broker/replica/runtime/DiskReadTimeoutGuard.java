@@ -11,8 +11,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs a consumer's disk read with a timeout, so that one hanging disk does not block a loop that serves several. The
- * loop waits briefly for one of the disk's threads. While a read is overdue, no other starts on that disk. Thread-safe.
+ * Runs a consumer's disk read with a timeout, so that one hanging disk does not block an event loop that serves several
+ * disks. The read runs on one of the disk's own threads, and the loop waits for it only briefly. While a read is
+ * overdue, no other read starts on that disk. Thread-safe.
  */
 public final class DiskReadTimeoutGuard {
     private static final long TIMEOUT_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);

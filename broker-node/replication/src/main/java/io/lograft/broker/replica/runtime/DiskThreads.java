@@ -8,10 +8,10 @@ import java.util.concurrent.Executor;
  * its own replicas. A thread exists only while it has work.
  *
  * @param flushes fsyncs and deletes segments
- * @param journal writes the journal, which therefore never waits for a flush thread
- * @param changes see {@link ReplicaLoop#lendLog}
+ * @param journal writes the directory's write-ahead journal, which therefore never waits for a flush thread
+ * @param changes runs changes to a log outside its event loop; see {@link ReplicaLoop#lendLog}
  * @param searches looks up offsets and timestamps in segments
- * @param inSyncReads reads for followers that commits wait for
+ * @param inSyncReads reads for in-sync followers, which commits wait for
  * @param catchUpReads reads for followers that are catching up
  */
 public record DiskThreads(

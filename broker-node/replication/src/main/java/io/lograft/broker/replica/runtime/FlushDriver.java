@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group commit for one partition: while one round of fsyncs runs, what is appended meanwhile waits for the next round.
- * A small round goes to the {@link JournalDriver}, and any other forces its files on a flush thread. With {@code
- * flush.mode=os} no acknowledgement waits for a round, so there are few. Owned by: partition loop.
+ * Batches the fsyncs of one partition's log: while one flush runs, new appends wait for the next flush. A small flush
+ * goes to the log directory's shared write-ahead journal ({@link JournalDriver}). Any other flush fsyncs the log's own
+ * files on a flush thread. With {@code flush.mode=os}, acknowledgements do not wait for a flush, so flushes are rare.
+ * Owned by: partition loop.
  */
 final class FlushDriver {
     private static final Logger LOG = LoggerFactory.getLogger(FlushDriver.class);

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Counts the consumers that fetch from a follower replica, and notifies the replica and its log whether there are any.
- * A Kafka client enters and leaves with each request, so consumers count as gone only after an idle timeout.
- * Thread-safe.
+ * A Kafka client is counted only while one of its Fetch requests is being served, so consumers are considered gone only
+ * after an idle timeout. Thread-safe.
  */
 public final class FollowerConsumerTracker {
     private static final long IDLE_TIMEOUT_MS = 10_000;

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group commit for a log directory's write-ahead journal. While one block is being fsynced, the flush rounds of all
- * partitions collect for the next. Each loop submits its rounds together, and gets them back together. Thread-safe.
+ * Batches the flushes of all partitions in a log directory into shared fsyncs of its write-ahead journal (group
+ * commit). While one journal block is being fsynced, new flush requests collect for the next block. Each partition loop
+ * submits its requests together, and gets their results together. Thread-safe.
  */
 public final class JournalDriver {
 

@@ -21,7 +21,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes a replica's effects on its log. Owned by: partition loop, but see {@link BlockingEffectOffloader}. */
+/**
+ * Carries out the log operations that a replica's state machine requests. Owned by: partition loop, except while
+ * {@link BlockingEffectOffloader} runs a blocking operation on another thread.
+ */
 final class LogEffectExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(LogEffectExecutor.class);
     /** A leader that is alive sends its records again, so an older refusal says nothing about the present. */

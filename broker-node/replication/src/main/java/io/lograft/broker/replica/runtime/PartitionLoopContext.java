@@ -12,9 +12,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The state shared by a log directory's replicas on one partition loop, which batches their output. After each batch of
- * loop tasks, it ends the turns of the partitions that had events, submits their flush rounds to the journal, and
- * flushes their streams. Owned by: its loop, except for {@link #loop}.
+ * The state shared by the replicas of one log directory that run on the same event loop. It batches their disk and
+ * network output. After each batch of loop tasks, it notifies the replicas that had events that the batch has ended,
+ * submits their pending flushes to the directory's write-ahead journal, and sends their buffered replication messages
+ * and produce responses. Owned by: that event loop, except for {@link #loop}.
  */
 public final class PartitionLoopContext {
     private final EventLoop loop;

@@ -36,10 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one replica on its partition loop, and is the entry point to it for all other threads.
- * {@link LogEffectExecutor}, {@link ReplicationEffectExecutor} and {@link ReplicaRequestTracker} execute its effects,
- * {@link ReplicaQueries} serves queries, and {@link ReplicaFileMaintenance} maintains its files. Owned by: partition
- * loop, except for methods marked "any thread".
+ * Runs one replica on its event loop (the partition loop). All other threads reach the replica through this class.
+ * {@link LogEffectExecutor}, {@link ReplicationEffectExecutor} and {@link ReplicaRequestTracker} execute the actions
+ * that the replica's state machine requests, {@link ReplicaQueries} serves queries, and {@link ReplicaFileMaintenance}
+ * maintains the files. Owned by: partition loop, except for methods marked "any thread".
  */
 public final class PartitionRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRuntime.class);
@@ -146,7 +146,10 @@ public final class PartitionRuntime {
         return context.name();
     }
 
-    /** True if its topic is deleted. That never changes, because a replica is opened again under each new name. */
+    /**
+     * Returns true if the replica's topic is deleted. The result never changes, because deleting or restoring a topic
+     * renames it, and a replica is reopened under each new name.
+     */
     public boolean isSealed() {
         return isSealed;
     }
@@ -542,7 +545,7 @@ public final class PartitionRuntime {
         }
     }
 
-    /** True if the disk has just had no room for what the present leader has sent. Any thread. */
+    /** Returns true if the disk recently had no room for batches from the current leader. Any thread may call this. */
     public boolean isCopyingStalled() {
         return logEffects.isCopyingStalled();
     }
@@ -551,7 +554,10 @@ public final class PartitionRuntime {
         return isStopped;
     }
 
-    /** True once its files have failed or an invariant is broken, so that it serves nothing more. Any thread. */
+    /**
+     * Returns true once the replica has stopped serving because of a file failure or a broken invariant. Any thread may
+     * call this.
+     */
     public boolean hasFailed() {
         return hasFailed;
     }

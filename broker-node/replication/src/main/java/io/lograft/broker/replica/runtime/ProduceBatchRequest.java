@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  *     {@link ReplicaEvent.Produced#AT_LOG_END} for a new batch
  * @param transaction null for a non-transactional batch
  * @param reply called exactly once, on the partition's loop; must only buffer the response
- * @param stream flushed at the end of the loop's batch after a reply
+ * @param stream the response stream; flushed after a reply, once the loop has run its current set of tasks
  */
 public record ProduceBatchRequest(
         ByteBuffer batch,
@@ -133,7 +133,7 @@ public record ProduceBatchRequest(
                 NO_STREAM);
     }
 
-    /** True for a batch of another log, which keeps its offset and its times. */
+    /** Returns true if the batch is copied from another log, and so keeps its offsets and timestamps. */
     boolean isOfOtherLog() {
         return atOffset != ReplicaEvent.Produced.AT_LOG_END;
     }

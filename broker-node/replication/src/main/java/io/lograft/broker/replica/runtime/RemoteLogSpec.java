@@ -9,8 +9,8 @@ import io.lograft.metadata.command.RemoteExtent;
 /**
  * A partition's remote storage settings and uploaded range, from the cluster metadata.
  *
- * @param span the range of the committed objects
- * @param isBackup the objects are a backup of a compacted log, which clients do not read
+ * @param span the offset range of the uploads that are committed in the metadata
+ * @param isBackup whether the uploaded objects are a backup of a compacted log, which clients do not read
  */
 public record RemoteLogSpec(TierConfig config, RemoteOffsetRange span, long sizeBytes, boolean isBackup) {
     public static final RemoteLogSpec NONE = new RemoteLogSpec(TierConfig.DEFAULTS, RemoteOffsetRange.NONE, 0, false);
@@ -35,12 +35,14 @@ public record RemoteLogSpec(TierConfig config, RemoteOffsetRange span, long size
         return span.endOffset();
     }
 
-    /** What clients may read from remote storage. */
+    /** Returns the offset range that clients may read from remote storage. */
     RemoteOffsetRange readable() {
         return isBackup ? RemoteOffsetRange.NONE : span;
     }
 
-    /** True if only a commit in the quorum moves the partition's start. */
+    /**
+     * Returns true if the partition is tiered, so that its start offset moves only by a commit in the metadata quorum.
+     */
     boolean isTiered(CleanupConfig cleanup) {
         return !readable().manifestKey().isEmpty() || (config.mode() == TierConfig.Mode.COPY && !cleanup.compacts());
     }

@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * The log, loop and dependencies that all components of one {@link PartitionRuntime} share.
+ * The log, event loop and dependencies that all components of one {@link PartitionRuntime} share.
  *
- * @param events delivers events to the replica; loop only
+ * @param events delivers events to the replica; call it only on the replica's event loop
  */
 record ReplicaContext(
         PartitionId id,

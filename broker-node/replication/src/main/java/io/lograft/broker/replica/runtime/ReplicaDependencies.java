@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 /**
  * The broker components that a replica's runtime uses besides its log.
  *
- * @param followers the streams from followers
- * @param leaders the streams to leaders
+ * @param followers the replication streams from followers
+ * @param leaders the replication streams to leaders
  * @param threads the I/O threads of the replica's disk
  * @param diskBudget the free space of the replica's disk
  */

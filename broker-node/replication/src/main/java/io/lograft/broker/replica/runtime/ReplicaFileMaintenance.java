@@ -130,7 +130,7 @@ public final class ReplicaFileMaintenance {
         });
     }
 
-    /** True if the checkpoint has recorded a new log start. */
+    /** Passes the checkpointed offsets to the log, and returns true if its recorded start offset has changed. */
     private boolean recordInLog(LogDirectory.Checkpoint point) throws IOException {
         long before = log.recordedLogStart();
         log.recorded(point.recoveryPoint(), point.logStartOffset());

@@ -4,13 +4,14 @@ import io.lograft.broker.replica.ReadReplica;
 import java.util.List;
 
 /**
- * A replica's state for readers on other threads; immutable, published by one volatile write.
+ * A snapshot of a replica's role and readable offsets, for readers on other threads. It is immutable, and published by
+ * one volatile write.
  *
- * @param leaderEpoch epoch of the leadership that the view belongs to
- * @param highWatermark records below are committed
+ * @param leaderEpoch the leader epoch in which the snapshot was taken
+ * @param highWatermark the offset below which records are committed
  * @param logStartOffset where the partition starts for clients, which may be in remote storage
- * @param lastStableOffset records below are committed, and so are the markers of their transactions
- * @param readReplicas of a leader: the followers that it may send consumers to
+ * @param lastStableOffset the offset below which both the records and the markers of their transactions are committed
+ * @param readReplicas on a leader, the followers to which it may redirect consumers
  */
 public record ReplicaReadView(
         Role role,

@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects one replica to remote storage. It describes the log to the uploader, and holds delete-records requests until
- * the quorum has committed the new start. It also delays the replica's leadership while its log lacks uploaded records
- * or transaction outcomes, or ends below the floor of its {@link OffsetGaps}.
+ * the metadata quorum has committed the new log start offset. It also keeps the replica from leading while the local
+ * log lacks records or transaction outcomes that are in remote storage, or has not yet passed the offsets that a
+ * restore or failover skips ({@link OffsetGaps}).
  *
  * <p>Owned by: partition loop, except for the public methods, which any thread may call.
  */
@@ -211,7 +212,10 @@ public final class ReplicaRemoteStorage {
         }
     }
 
-    /** As {@link PartitionRuntime#deleteRecords}. */
+    /**
+     * Deletes the partition's records below an offset, whether or not the partition is tiered. See
+     * {@link PartitionRuntime#deleteRecords}.
+     */
     void delete(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> callback) {
         if (isStopped || cleanup == null || !spec.isTiered(cleanup)) {
             requests.delete(beforeOffset, timeoutMs, callback);
@@ -304,7 +308,10 @@ public final class ReplicaRemoteStorage {
         return partition.log().logStartOffset();
     }
 
-    /** True while the replica waits for {@link #startAt} or {@link #endTransactions} to lead in this epoch. */
+    /**
+     * Returns whether the replica is waiting for {@link #startAt} or {@link #endTransactions} before it can lead in
+     * this epoch.
+     */
     public boolean awaits(int leaderEpoch) {
         PartitionConfiguration waiting = pendingLeadership;
         return waiting != null && waiting.leaderEpoch() == leaderEpoch;

@@ -15,7 +15,8 @@ import java.util.function.IntPredicate;
 
 /**
  * Reads batches for a leader's followers on a disk thread, when they are no longer in memory. The replica keeps running
- * meanwhile, so the batches are sent only if the push is still valid. Owned by: partition loop.
+ * meanwhile, so the batches are sent only if the leader's decision to send them is still valid when the read ends.
+ * Owned by: partition loop.
  */
 final class ReplicationDiskReader {
     private static final long RETRY_MS = 1_000;

@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/** Executes a replica's effects on the streams to its leader and its followers. Owned by: partition loop. */
+/**
+ * Executes the actions (effects) that a replica's state machine requests on the replication streams to its leader and
+ * its followers. Owned by: partition loop.
+ */
 final class ReplicationEffectExecutor {
     /** 46 MB. A larger message than a follower accepts would break its stream, with all partitions on it. */
     private static final int PRODUCER_ENTRIES_MAX = 1_000_000;

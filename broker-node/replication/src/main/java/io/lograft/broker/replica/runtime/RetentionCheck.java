@@ -8,8 +8,9 @@ import io.lograft.broker.replica.ReplicaEvent;
 import java.util.OptionalLong;
 
 /**
- * Advances the log start of a led partition when {@link RetentionPolicy} finds expired segments. Followers get the new
- * start from their leader, and {@link SegmentDeleter} deletes the files. Owned by: partition loop.
+ * Advances the log start offset of a partition that this broker leads when {@link RetentionPolicy} finds expired
+ * segments. Followers get the new offset from their leader, and {@link SegmentDeleter} deletes the files. Owned by:
+ * partition loop.
  */
 final class RetentionCheck {
     private final ReplicaContext partition;

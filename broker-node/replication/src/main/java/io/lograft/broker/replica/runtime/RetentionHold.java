@@ -1,6 +1,9 @@
 package io.lograft.broker.replica.runtime;
 
-/** Lets a reader of a partition save records before retention deletes them. Any thread may call it; nothing blocks. */
+/**
+ * Delays retention in a partition for a bounded time, so that a reader can save records before they are deleted. Any
+ * thread may call it; nothing blocks.
+ */
 public interface RetentionHold {
     RetentionHold NONE = new RetentionHold() {
         @Override

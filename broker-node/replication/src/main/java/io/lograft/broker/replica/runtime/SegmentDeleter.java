@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the files of segments that retention or compaction has taken out of a log. Runs on a flush thread, one
- * segment at a time, so that flushes keep their threads. Owned by: partition loop.
+ * Deletes the files of segments that retention or compaction has removed from a log. Deletions run on the thread pool
+ * for log flushes. Each log deletes only one segment at a time, to leave threads free for flushing. Owned by: partition
+ * loop.
  */
 final class SegmentDeleter {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentDeleter.class);

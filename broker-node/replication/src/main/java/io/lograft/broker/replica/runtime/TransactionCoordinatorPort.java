@@ -8,7 +8,8 @@ import java.util.function.Function;
 
 /**
  * Carries partition leaders' requests to the transaction coordinators. The coordinators store their state in
- * partitions, so they are created and connected later. Thread-safe.
+ * partitions, so they can only be created after the partitions, and are then attached with {@link #connect}.
+ * Thread-safe.
  */
 public final class TransactionCoordinatorPort {
     private volatile Function<TransactionRequest, CompletableFuture<TransactionReply>> coordinators =

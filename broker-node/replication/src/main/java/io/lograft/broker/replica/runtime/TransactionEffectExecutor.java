@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes a leader's effects that concern transactions. Owned by: partition loop. */
+/**
+ * Carries out the transaction work that a partition leader's state machine requests, such as querying the transaction
+ * coordinator, or appending a marker that was lost. Owned by: partition loop.
+ */
 final class TransactionEffectExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionEffectExecutor.class);
 

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Saves a copy of the records that a follower must truncate after an unclean election. They may have been acknowledged,
- * and this may be their last copy. A disk thread saves them while the follower backs off and sends Follow again. Owned
- * by: partition loop.
+ * and this may be their last copy. A disk thread saves them while the follower backs off and then repeats its request
+ * to follow the leader. Owned by: partition loop.
  */
 final class TruncatedRecordSaver {
     private static final Logger LOG = LoggerFactory.getLogger(TruncatedRecordSaver.class);
@@ -34,7 +34,10 @@ final class TruncatedRecordSaver {
         lastUncleanEpoch = configuration.lastUncleanEpoch();
     }
 
-    /** True if the log may drop its records from this offset on. Otherwise they are being saved. */
+    /**
+     * Returns true if the log may be truncated to this offset, or false while the records from there on are still being
+     * saved.
+     */
     boolean release(long offset) {
         if (isSaving) {
             return false;

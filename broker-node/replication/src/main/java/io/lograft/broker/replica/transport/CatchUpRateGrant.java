@@ -1,10 +1,11 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * The rate of catch-up replication that a follower's broker grants to one leader.
+ * The rate limit that a follower's broker gives to one leader for sending records to replicas that are catching up.
  *
- * @param bytesPerSecond 0 for unlimited
- * @param share the fraction of that rate that the leader may use now; below 1 while the receiver's commits are slow
+ * @param bytesPerSecond the rate; 0 for unlimited
+ * @param share the fraction of that rate that the leader may use now; below 1 while commits on the follower's broker
+ *     are slow
  */
 public record CatchUpRateGrant(long bytesPerSecond, double share) {
     /** The grant that applies until the receiver has sent one. */

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Divides this broker's inbound rate limit for catch-up replication among the leaders that are sending. Each learns its
- * share with the next acknowledgement. Thread-safe.
+ * Divides this broker's inbound rate limit for catch-up replication among the leaders that are sending to this broker.
+ * Each leader receives its share of the limit with the next acknowledgement. Thread-safe.
  */
 public final class CatchUpReceiveThrottle {
     /** A leader that has sent nothing for this long leaves its part to the others. */

@@ -1,9 +1,10 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * Limits the bytes that a leader sends to one replica that is catching up. The replica gets what it has reserved at the
- * {@link CatchUpSendThrottle}. Unless its reassignment has a separate throttle, it also gets as much as producers
- * write, so that it catches up under any load. Owned by: partition loop.
+ * Limits the bytes that a leader sends to one replica that is catching up. The leader may send the bytes reserved for
+ * the replica at the shared {@link CatchUpSendThrottle}. Unless the replica's reassignment has a separate throttle, the
+ * leader may also send as many bytes as producers append, so that the replica catches up under any load. Owned by:
+ * partition loop.
  */
 public final class CatchUpReplicaLimiter {
     /** The longest wait before the next attempt, since the rates may change. */

@@ -71,7 +71,10 @@ public final class CatchUpSendThrottle {
         sender.bytesPerSecond = Math.max(1, rate * share);
     }
 
-    /** False if only reassignments with a throttle of their own are limited. */
+    /**
+     * Returns whether all catch-up replication is throttled, rather than only reassignments that have their own
+     * throttle.
+     */
     public boolean limitsAllCopies() {
         return bytesPerSecond > 0;
     }

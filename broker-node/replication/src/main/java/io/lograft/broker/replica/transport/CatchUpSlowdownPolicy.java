@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * Decides how much to slow down catch-up replication while a broker's commits are slow. It learns the usual commit
- * latency mainly while nothing is being copied. Pure; one thread calls it once a second.
+ * Decides how much to slow down catch-up replication while a broker's commits are slow. It compares the commit latency
+ * with a baseline, which it learns mainly while no replica is catching up. Pure; one thread calls it once a second.
  */
 final class CatchUpSlowdownPolicy {
     /** Copies never stop, as producers are not safe either while a replica is missing. */

@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A {@code ReplicateResponse} received by a follower. A large one is held in pooled memory, because a new array for
- * each message must be zeroed and misses the CPU caches. The memory is reused once all replicas have handled their
- * events, so they must not keep any of its bytes.
+ * A {@code ReplicateResponse} that a follower has received from a leader. A large response is held in pooled memory,
+ * because a new array for each message must be zeroed and misses the CPU caches. The memory is reused once every
+ * replica has processed its part of the response, so a replica must keep no reference to the bytes.
  */
 final class PooledReplicateResponse {
     /**

@@ -14,7 +14,10 @@ import io.lograft.proto.v1.Unfollow;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 
-/** Encodes one partition's effects as messages of the replication streams. Immutable. */
+/**
+ * Encodes what one partition's replica state machine wants to send as messages for the replication streams between
+ * leader and followers. Immutable.
+ */
 public final class ReplicationMessageEncoder {
     private final ByteString topicId;
     private final int partition;

@@ -10,8 +10,8 @@ import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.Unfollow;
 
 /**
- * The follower's end of a replication stream to a leader's broker. Its messages are small and bounded by the leader's
- * window, so they are not subject to flow control. Thread-safe.
+ * The follower's end of a replication stream to a leader's broker. The follower's messages need no flow control: they
+ * are small, and the leader's limit on in-flight data bounds their number. Thread-safe.
  */
 public final class ReplicationStreamToLeader implements BufferedMessageSender {
     private final long id;

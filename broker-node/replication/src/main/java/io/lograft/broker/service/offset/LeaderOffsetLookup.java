@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Serves offset queries, such as Kafka's ListOffsets, from the logs that this broker leads. The end offset is returned
- * only after a metadata barrier, because a deposed leader would return a stale one. Thread-safe.
+ * Serves offset queries, such as Kafka's ListOffsets, from the logs that this broker leads. Before it returns an end
+ * offset, it confirms that this broker's metadata is current, because a deposed leader would return a stale offset.
+ * Thread-safe.
  */
 public final class LeaderOffsetLookup {
     private final PartitionRegistry partitions;

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Looks up the last record of a named producer in a partition. If that record is not committed yet, the query is
- * refused and the client retries.
+ * Looks up the last record that a named producer wrote to a partition. Such a producer uses a fixed name to avoid
+ * duplicates across its restarts. If the record is not committed yet, the query is refused and the client retries.
  */
 final class NamedProducerOffsetLookup {
     private NamedProducerOffsetLookup() {}

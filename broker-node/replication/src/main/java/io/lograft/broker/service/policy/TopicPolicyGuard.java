@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Enforces the {@link TopicPolicy} on clients' changes, and lists the topics that violate it. For an existing topic it
- * checks only what changes, so such a topic keeps working. Thread-safe.
+ * Enforces the operator's rules for topics ({@link TopicPolicy}) when clients create or alter topics, and lists the
+ * topics that violate the rules. For an existing topic only the changed properties are checked, so a topic that already
+ * violates a rule keeps working. Thread-safe.
  */
 public final class TopicPolicyGuard {
     /** The prefix of the settings whose value -2 stands for that of the setting without the prefix. */
@@ -45,7 +46,7 @@ public final class TopicPolicyGuard {
         this.configured = configured;
     }
 
-    /** For a broker whose file has no settings. */
+    /** Creates a guard for a broker whose configuration file has no topic policy settings. */
     public static TopicPolicyGuard unconfigured() {
         return new TopicPolicyGuard(new BrokerId(0), setting -> Optional.empty());
     }

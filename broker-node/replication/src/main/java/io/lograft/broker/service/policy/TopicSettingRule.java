@@ -11,10 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The values that a policy allows for one topic setting. Pure.
+ * The values that the cluster's topic policy, which restricts how clients configure topics, allows for one topic
+ * setting. Pure.
  *
  * @param text the rule as it was written, such as {@code retention.ms=1h..30d}
- * @param allows takes a plain value
+ * @param allows tests a value in its plain form, without units
  */
 record TopicSettingRule(String text, Setting<?> setting, Predicate<String> allows) {
     private static final Set<SettingType> NUMBERS = Set.of(SettingType.INT, SettingType.LONG, SettingType.DOUBLE);
@@ -66,7 +67,10 @@ record TopicSettingRule(String text, Setting<?> setting, Predicate<String> allow
         return number.signum() < 0 && setting.topicKey().contains("retention.") ? NO_LIMIT : number;
     }
 
-    /** Of a value that is a list, such as {@code compact,delete}, each part must be allowed. */
+    /**
+     * Returns a test for whether a value is one of the rule's alternatives. In a list value, such as
+     * {@code compact,delete}, every element must be allowed.
+     */
     private static Predicate<String> choice(Setting<?> setting, String written) {
         List<String> allowed = Stream.of(written.split("\\|", -1))
                 .map(value -> plain(setting, value))

@@ -10,10 +10,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The metadata quorum as its leader sees it, or else as the broker that was asked does.
+ * The state of the metadata quorum as its leader sees it or, if the leader's view is unavailable, as the queried broker
+ * sees it.
  *
  * @param leader empty while none is known
- * @param snapshotIndex of the newest checkpoint, -1 for none
+ * @param snapshotIndex the log index of the newest metadata snapshot, -1 for none
  * @param wrongClocks brokers whose clocks are wrong, with the milliseconds that they are ahead; only the leader knows
  *     of any
  */

@@ -48,7 +48,7 @@ public final class AbortedBatches {
         return new AbortedBatches(List.copyOf(both));
     }
 
-    /** True for a batch with records of an aborted transaction; false for its marker. */
+    /** Returns true if the batch has records of an aborted transaction. Returns false for the abort marker itself. */
     public boolean covers(BatchHeader batch) {
         AbortedTransaction transaction = nextOf(batch);
         return transaction != null && transaction.covers(batch);

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Supplies a partition's batches to fetches, from the local log or from remote storage. Readers share their loops, so a
- * source that is slower than a local disk must not block in {@link #read}. It makes them wait through {@link #prepare}
- * instead. Thread-safe.
+ * Supplies a partition's batches to fetches, from the local log or from remote storage. Many fetches share one event
+ * loop, so a source that is slower than a local disk must not block in {@link #read}. Such a source makes the fetch
+ * wait through {@link #prepare} instead. Thread-safe.
  */
 public interface FetchBatchSource {
     /** The replica's own log, which can always be read at once. */
@@ -33,12 +33,18 @@ public interface FetchBatchSource {
         }
     };
 
-    /** As {@link PartitionLog#read(long, ReadLimit, long, ReadCache.Loan)}. */
+    /**
+     * Reads whole batches from an offset, with the contract of {@link PartitionLog#read(long, ReadLimit, long,
+     * ReadCache.Loan)}.
+     */
     LogReadResult read(
             PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException;
 
-    /** As {@link PartitionLog#readCommitted}. */
+    /**
+     * Reads whole batches together with their aborted transactions, with the contract of
+     * {@link PartitionLog#readCommitted}.
+     */
     CommittedRead readCommitted(
             PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException;
@@ -54,14 +60,18 @@ public interface FetchBatchSource {
     }
 
     /**
-     * Empty if the offset can be read now. Otherwise the future completes, on any thread, when it can be read. The work
-     * must continue if the reader leaves, as a client whose request has run out of time asks again.
+     * Prepares an offset for reading. Returns empty if it can be read now, and otherwise a future that completes, on
+     * any thread, once it can. The preparation must continue if the fetch ends, because a client whose request has
+     * timed out will retry.
      */
     default Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
         return Optional.empty();
     }
 
-    /** True if {@link #prepare} has failed because the records are missing or damaged, which waiting does not change. */
+    /**
+     * Returns true if {@link #prepare} failed because the records are missing or damaged, so that waiting will not
+     * help.
+     */
     default boolean isLoss(Throwable failure) {
         return false;
     }

@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Validates a consumer's fetch offset and epochs on the leader. An offset beyond the log end is refused only after a
- * metadata barrier, because a deposed leader's end may be too low. A last-read epoch that does not match the log also
- * causes a barrier, and is ignored once the leader is confirmed. Thread-safe.
+ * Validates a consumer's fetch offset and epochs on the partition leader. A deposed leader's log end may be too low, so
+ * before it refuses an offset beyond the end, the broker waits for fresh metadata to confirm that it still leads. It
+ * does the same if the epoch of the consumer's last record does not match the log, and ignores that epoch once its
+ * leadership is confirmed. Thread-safe.
  */
 public final class FetchOffsetValidator {
     private final PartitionLeaderLookup leaderLookup;
@@ -28,7 +29,10 @@ public final class FetchOffsetValidator {
         this(leaderLookup, barrier, FetchOffsetValidator::checkOnItsLoop);
     }
 
-    /** For a caller that shares its thread with the replicas, as in a simulation. */
+    /**
+     * Creates a validator with a custom replica check, for a caller that shares its thread with the replicas, as in a
+     * simulation.
+     */
     public FetchOffsetValidator(
             PartitionLeaderLookup leaderLookup, FreshMetadataBarrier barrier, ReplicaCheck replicaCheck) {
         this.replicaCheck = replicaCheck;
@@ -62,8 +66,9 @@ public final class FetchOffsetValidator {
     }
 
     /**
-     * True if the epoch of the last record read does not fit a log that has lost nothing. Some Kafka clients commit the
-     * leader's epoch instead of the record's, and tools copy commits from other clusters.
+     * Returns true if the consumer's last-read epoch does not match the log, although the log has lost no records. This
+     * happens because some Kafka clients commit the leader's epoch instead of the record's, and tools copy commits from
+     * other clusters.
      */
     private static boolean hasForeignEpoch(FetchDecision verdict, Position position) {
         return verdict instanceof FetchDecision.Refused refused

@@ -8,13 +8,13 @@ import io.lograft.model.BrokerId;
 import java.util.Optional;
 
 /**
- * Decides which consumers fetch from a follower (KIP-392). A follower admits only positions that are clearly valid. All
- * others go to the leader, so only a leader ever makes a consumer reset its offset.
+ * Decides which consumers fetch from a follower (KIP-392). A follower serves only fetch positions that are clearly
+ * valid. All other fetches go to the leader, so only a leader ever makes a consumer reset its offset.
  */
 final class FollowerFetchPolicy {
     private FollowerFetchPolicy() {}
 
-    /** True if the replica serves this client as a follower. */
+    /** Returns true if the replica is a follower and may serve this client's fetch. */
     static boolean admits(
             PartitionRuntime partition, ReplicaReadView view, FetchStartPosition start, PartitionLeaderLookup brokers) {
         return view.role() == ReplicaReadView.Role.FOLLOWER

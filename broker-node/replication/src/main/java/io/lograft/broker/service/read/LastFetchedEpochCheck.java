@@ -7,8 +7,9 @@ import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.model.PartitionId;
 
 /**
- * Checks the {@code last_fetched_epoch} of a Kafka fetch: the fetch offset must not be beyond the end of that epoch. It
- * need not be the epoch of the previous record, and some clients send the leader's epoch.
+ * Checks the {@code last_fetched_epoch} of a Kafka fetch: the fetch offset must not be beyond the end of that epoch.
+ * The field need not match the epoch of the record before the fetch offset; some clients send the current leader epoch
+ * instead.
  */
 final class LastFetchedEpochCheck {
     private LastFetchedEpochCheck() {}
@@ -39,7 +40,7 @@ final class LastFetchedEpochCheck {
                 partition, start.clientLeaderEpoch(), new OffsetLookupQuery.Position.EndOfEpoch(start.lastReadEpoch()));
     }
 
-    /** True if the client has read records that the log does not have. */
+    /** Returns true if the client has read records that the log does not have. */
     static boolean diverges(FetchStartPosition start, OffsetLookupResult.Found end) {
         return end.offsetEpoch() < start.lastReadEpoch() || end.offset() < start.offset();
     }

@@ -6,8 +6,8 @@ import io.lograft.broker.metrics.Metric;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lends the pooled memory of the {@link ReadCache} to fetch responses, so that the protocol fronts need not depend on
- * the log packages. Thread-safe.
+ * Lends the pooled memory of the {@link ReadCache} to fetch responses, so that the Kafka and gRPC handlers need not
+ * depend on the log packages. Thread-safe.
  */
 public final class ReadBuffers {
     private final ReadCache cache;
@@ -16,7 +16,10 @@ public final class ReadBuffers {
         cache = new ReadCache(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
-    /** For a reader that keeps what it has read: every read gets memory of its own, and no loan has to be closed. */
+    /**
+     * Creates unpooled buffers, for a reader that keeps the data it has read. Every read allocates new memory, so a
+     * {@code Loan} need not be closed.
+     */
     public static ReadBuffers unpooled() {
         return new ReadBuffers(0);
     }

@@ -22,9 +22,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One consumer's read position in one partition. The protocol front calls {@link #poll}, then {@link #read} if there
- * are records, and then checks {@link #refusal}. No call waits. Instead, the cursor wakes the front when its offset is
- * validated, when a slow {@link FetchBatchSource} has the batches, or, after {@link #watch}, when new records arrive.
+ * One consumer's read position in one partition, on the broker. The reader, such as a Kafka or gRPC fetch handler or a
+ * queue, calls {@link #poll}, then {@link #read} if there are records, and then checks {@link #refusal}. No call waits.
+ * Instead, the cursor wakes the reader when the fetch offset is validated, when a slow {@link FetchBatchSource} has the
+ * batches, or, after {@link #watch}, when new records arrive.
  *
  * <p>Owned by: the loop that it was opened for.
  */
@@ -98,7 +99,7 @@ public final class ReadCursor implements AutoCloseable {
         source = source.scattered();
     }
 
-    /** False until the offset is admitted or refused. */
+    /** Returns true once the fetch offset has been checked, whether it was accepted or refused. */
     public boolean isValidated() {
         return phase != Phase.JUDGING;
     }
@@ -247,7 +248,10 @@ public final class ReadCursor implements AutoCloseable {
         }
     }
 
-    /** True if it is refused because its next records are missing from remote storage, or damaged there. */
+    /**
+     * Returns true if reading was refused because the cursor's next records are missing from remote storage, or damaged
+     * there.
+     */
     public boolean isAtLostObject() {
         return isAtLostObject;
     }

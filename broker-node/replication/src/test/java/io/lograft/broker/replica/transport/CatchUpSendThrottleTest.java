@@ -80,7 +80,7 @@ final class CatchUpSendThrottleTest {
         return copies.stream().mapToLong(copy -> copy.sentBytes).sum() / 60.0 / RATE;
     }
 
-    /** The same while the commits of these brokers take so long. */
+    /** Calls {@code run} while these brokers observe a commit latency of {@code commitMs}, and returns its result. */
     private double runWithCommitsOf(double commitMs, CatchUpRateAdjuster... brokers) {
         return run(() -> Stream.of(brokers).forEach(rates -> {
             rates.observe(commitMs);

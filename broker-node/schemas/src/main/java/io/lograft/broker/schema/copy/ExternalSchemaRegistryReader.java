@@ -208,7 +208,7 @@ public final class ExternalSchemaRegistryReader {
         return new SchemaVersion(one.subject(), one.version(), one.id(), one.guid(), one.definition(), !isLive);
     }
 
-    /** True if the registry has a schema with this id or GUID. */
+    /** Returns true if the registry has a schema with this id or GUID. */
     boolean has(String id, String subject) throws IOException {
         return source.fetch(
                         (id.contains("-") ? "/schemas/guids/" : "/schemas/ids/") + id + "?subject=" + encoded(subject))

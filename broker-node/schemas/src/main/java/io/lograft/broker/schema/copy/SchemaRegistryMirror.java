@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 
 /**
  * Copies the schema registry of a mirror's source cluster, so that each schema arrives before the records that use it.
- * A schema is registered before its records are written, so a copy that starts after they were fetched includes it.
- * Thread-safe. Failures are {@link IOException}s with a message for the operator.
+ * Producers register a schema before they write with it, so copying the registry after a fetch covers all the fetched
+ * records. Thread-safe. Failures are {@link IOException}s with a message for the operator.
  */
 public final class SchemaRegistryMirror {
     /** Binary keys and values may look like an id. One this far above all known ids is taken for such bytes. */

@@ -1,6 +1,8 @@
 package io.lograft.broker.schema.format;
 
-/** A schema cannot be parsed, or is past a limit. The message is for users. */
+/**
+ * Thrown when the schema registry cannot parse a schema, or the schema exceeds a limit. The message is shown to users.
+ */
 public final class InvalidSchemaException extends Exception {
     private static final long serialVersionUID = 1;
 

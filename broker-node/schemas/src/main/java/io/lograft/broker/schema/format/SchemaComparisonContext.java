@@ -2,7 +2,7 @@ package io.lograft.broker.schema.format;
 
 /**
  * The context of one compatibility check between a reader schema and a writer schema: its direction and policy, the
- * names that messages use for the two schemas, and a step limit.
+ * names that error messages use for the two schemas, and a step limit.
  */
 public final class SchemaComparisonContext {
     private static final String CANDIDATE = "the new schema";

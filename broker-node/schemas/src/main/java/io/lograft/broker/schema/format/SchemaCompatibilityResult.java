@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The result of a backward or forward compatibility check between two schemas. Each message names the field, the
- * earlier schema and a fix. {@code earlierName} is that schema's name in messages, such as {@code version 3}.
+ * The result of a backward or forward compatibility check of a new schema against an earlier one, as lists of refusals
+ * and warnings. Each of these messages names the affected field, the earlier schema and a fix. The factory methods take
+ * the earlier schema's name, such as {@code version 3}, as {@code earlierName}.
  *
  * @param warnings changes that are compatible, but give old records another meaning
  */

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 /**
  * Confluent's wire format: a schema's id, and the payload.
  *
- * <p>The id is {@code 00} and an int32, or {@code 01} and a GUID. It is in a header, or else before the payload. For
- * Protobuf, the path to the message type follows the id.
+ * <p>The id is the byte {@code 00} followed by an int32. It is in a record header, or else before the payload. A header
+ * may instead hold the byte {@code 01} followed by a GUID. For Protobuf, the path to the message type follows the id.
  *
  * @param number 0 if the id is a GUID
  * @param guid null if the id is a number
@@ -93,7 +93,9 @@ public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, 
         return guid == null ? Integer.toString(number) : guid.toString();
     }
 
-    /** True if these bytes of an array begin with this envelope's number. */
+    /**
+     * Returns true if the given range of the array begins with the magic byte and this envelope's numeric schema id.
+     */
     public boolean isPrefixOf(byte[] bytes, int position, int size) {
         return guid == null
                 && size >= PREFIX_BYTES

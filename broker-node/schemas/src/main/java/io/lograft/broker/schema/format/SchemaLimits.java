@@ -3,7 +3,10 @@ package io.lograft.broker.schema.format;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The limits of a new schema. They are checked before a parser sees it, so that a refusal is quick. */
+/**
+ * Limits the size, references and nesting depth of a new schema in the schema registry. The limits are checked before
+ * the schema is parsed, so that a refusal is quick.
+ */
 public final class SchemaLimits {
     public static final int BYTES_MAX = 1 << 20;
 

@@ -1,6 +1,9 @@
 package io.lograft.broker.schema.format;
 
-/** Aborts the parsing or comparison of schemas after the request has timed out, which interrupts the worker thread. */
+/**
+ * Thrown to abort the parsing or comparison of schemas when the thread is interrupted because its schema registry
+ * request has timed out.
+ */
 public final class SchemaTaskTimeoutException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

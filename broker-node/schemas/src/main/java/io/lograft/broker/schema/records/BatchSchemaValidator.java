@@ -149,7 +149,10 @@ final class BatchSchemaValidator {
                 this.id = schema.id();
             }
 
-            /** False if it is no version of the record's subject. Throws if the payload does not fit. */
+            /**
+             * Validates a payload against its schema. Returns false if the schema is not a version of the record's
+             * subject, and throws if the payload does not match the schema.
+             */
             boolean takes(SchemaEnvelope envelope) throws IOException {
                 String wanted = (subject != null && rules.naming() == SchemaRules.Naming.TOPIC)
                         ? subject

@@ -6,8 +6,8 @@ import io.lograft.broker.schema.registry.SchemaRegistryRecord.Schema;
 import java.util.List;
 
 /**
- * Resolves the schema id in a record to schemas of the registry. The id is a number or a GUID and names no context, so
- * it may match several. Pure.
+ * Resolves the schema id in a record to schemas of the registry. The id is a number or a GUID and does not name a
+ * registry context (a namespace of ids), so it may match a schema in several contexts. Pure.
  */
 final class SchemaIdResolver {
     private SchemaIdResolver() {}

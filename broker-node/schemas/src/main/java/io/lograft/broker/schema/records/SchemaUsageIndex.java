@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Caches the results of scanning topics for schema ids: how far each partition was read, and the last offset of each
- * id. A search that times out continues with the next request, and a later one reads only new records. Pure; used by
- * one thread at a time.
+ * Caches the results of scanning topics for schema ids: how far each partition was read, and the last offset at which
+ * each id occurs. So a scan that has timed out can resume with the next request, and later scans read only new records.
+ * Pure; used by one thread at a time.
  */
 final class SchemaUsageIndex {
     static final int IDS_PER_PARTITION_MAX = 10_000;
@@ -80,7 +80,7 @@ final class SchemaUsageIndex {
                 .map(Map.Entry::getKey);
     }
 
-    /** True if the partition has no other ids than its {@link #uses}. */
+    /** Returns true if {@link #uses} lists every schema id in this range of the partition. */
     boolean isComplete(PartitionRange range) {
         return progress(range)
                 .filter(progress ->

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A size-limited LRU cache of parsed schemas. A shared import is counted once, and is evicted with the last schema that
- * uses it. Thread-safe, and no lock is held while a schema is parsed.
+ * A size-limited LRU cache of parsed schemas. A schema that several others import counts once toward the size, and is
+ * evicted with the last schema that uses it. Thread-safe, and no lock is held while a schema is parsed.
  *
  * <p>Guava's cache gives each entry a fixed weight, so it cannot count a shared import once.
  */

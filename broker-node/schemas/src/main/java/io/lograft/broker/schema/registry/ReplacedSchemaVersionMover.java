@@ -12,11 +12,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Moves old schema versions aside when a merge needs their subject and version number, because the subject was deleted
- * and registered again at the source.
+ * Resolves a clash of version numbers when another schema registry's content is merged into this one, or when lost
+ * schemas are recovered. A clash arises if a subject was deleted and registered again, but this registry still has its
+ * old versions under the same numbers.
  *
- * <p>Records may still use the old ids. So the old versions move to the subject {@code NAME~replaced-ID}, and
- * references to them are rewritten. Every id keeps its schema, and the version number becomes free.
+ * <p>Records may still use the schema ids of the old versions. So the old versions move to the subject
+ * {@code NAME~replaced-ID}, and references to them are rewritten. Every id keeps its schema, and the version number
+ * becomes free.
  */
 final class ReplacedSchemaVersionMover {
     private ReplacedSchemaVersionMover() {}

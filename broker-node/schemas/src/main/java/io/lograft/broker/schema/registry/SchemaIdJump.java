@@ -4,11 +4,12 @@ import io.lograft.model.SchemaTransfer;
 import java.util.List;
 
 /**
- * Advances the schema registry's next id after a restore or failover. The lost registry may have assigned more ids
- * since its last copy, and records and serializers may still use them. The jump applies to all contexts, even those
- * that the copy lacks. Needs metadata version 7.
+ * Makes the schema registry skip a range of ids after a restore or failover. The original registry may have assigned
+ * more ids after it was last backed up or mirrored. Records and serializers may still use those ids, so new schemas
+ * must not get them. The jump applies to all schema contexts, even those missing from the recovered registry. Needs
+ * metadata version 7.
  *
- * @param floor new schemas get ids above it
+ * @param floor new schemas get ids above this value
  */
 public record SchemaIdJump(int floor) {
     /** A jump skips at least so many ids. */

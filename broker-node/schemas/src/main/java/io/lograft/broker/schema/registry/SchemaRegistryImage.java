@@ -263,7 +263,7 @@ public final class SchemaRegistryImage {
                 version.isDeleted());
     }
 
-    /** True if applying the record would change nothing. */
+    /** Returns true if applying the record would change nothing. */
     public boolean has(SchemaRegistryRecord record) {
         return switch (record) {
             case Schema schema -> schema.equals(schemas.get(schema.id()));

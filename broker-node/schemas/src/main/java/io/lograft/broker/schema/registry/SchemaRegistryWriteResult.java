@@ -3,8 +3,8 @@ package io.lograft.broker.schema.registry;
 import java.util.List;
 
 /**
- * The outcome of a schema registry write: the records to append, and the response. Both are valid only if the records
- * directly follow those of the image on which they were decided.
+ * The outcome of a schema registry write: the records to append, and the response. Both are computed from a snapshot of
+ * the registry, and are valid only if nothing else was appended to the registry's log since that snapshot.
  */
 public record SchemaRegistryWriteResult<T>(List<SchemaRegistryRecord> records, T response) {
     /** Every broker keeps the whole registry in memory. */

@@ -129,7 +129,10 @@ public final class SchemaSearch {
                 .findFirst();
     }
 
-    /** What a client leaves out matches anything. A schema without references may have their types inline. */
+    /**
+     * Returns whether a stored schema's attributes match the requested ones. An attribute that the request omits
+     * matches anything. That includes references, because the requested schema may define the referenced types inline.
+     */
     private static boolean isAlike(SchemaDefinition stored, SchemaDefinition requested) {
         return stored.type().equals(requested.type())
                 && (requested.references().isEmpty() || hasSameReferences(stored, requested))

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The effective settings of a schema registry subject, such as compatibility and mode. Its own values override those of
- * its context, then the global ones, then the defaults.
+ * The effective settings of a schema registry subject, such as compatibility and mode. Each value comes from the first
+ * level that sets it: the subject, its context (namespace), the global settings, or the defaults.
  */
 public record SubjectSettings(Map<String, String> values) {
     public static final String COMPATIBILITY = "compatibility";

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * A parsed request to the schema registry's REST API.
  *
- * @param context the context from the path prefix {@code /contexts/NAME}, if there is one
+ * @param context the registry context (namespace) from the path prefix {@code /contexts/NAME}, if there is one
  * @param arguments the path segments that match the route's wildcards
  */
 record SchemaRegistryRestRequest(

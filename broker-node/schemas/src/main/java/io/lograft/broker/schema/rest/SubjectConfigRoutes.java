@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Handles the schema registry's REST paths under {@code /config} and {@code /mode}. Without a subject, they apply to
- * the context.
+ * Handles the schema registry's REST paths under {@code /config} and {@code /mode}. A request without a subject applies
+ * to the whole schema context (a namespace of subjects).
  */
 record SubjectConfigRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService changes) {
     void addTo(SchemaRegistryRouter routes) {

@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Protects the schemas that stored records use. It refuses their permanent deletion, and checks a new schema against
- * those actually found in a topic. Thread-safe.
+ * Protects the schemas that stored records use. It refuses to delete such a schema permanently, and checks a new schema
+ * against the schemas that a topic's records actually use. Thread-safe.
  */
 public record SchemaInUseGuard(SchemaStore store, SchemaTaskExecutor work, SchemaUsageFinder retained) {
     private static final int NAMES_MAX = 10;

@@ -96,7 +96,10 @@ record SubjectAuthorizer(Caller caller) {
         return maySee(version.name().subject());
     }
 
-    /** True if a schema that the caller may see needs one of these versions, directly or through others. */
+    /**
+     * Returns true if a schema that the caller may see references one of these versions, directly or through other
+     * schemas.
+     */
     private boolean isReferredByVisible(SchemaRegistryImage image, List<SubjectAndVersion> names) {
         Set<SchemaId> seen = new HashSet<>();
         Deque<SubjectAndVersion> open = new ArrayDeque<>(names);

@@ -30,7 +30,8 @@ import java.util.function.Supplier;
  * Implements {@link SchemaLog} with gRPC calls to the leader of {@code __schemas}, which may be this broker.
  * Thread-safe.
  *
- * @param barrier confirms that the topic does not exist if this broker does not know it
+ * @param barrier brings this broker's metadata up to date before a missing {@code __schemas} topic is taken not to
+ *     exist
  */
 public record SchemaLogGrpcClient(
         CoordinatorTopic topic,

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a broker's in-memory copy of the schema registry, and writes changes to {@code __schemas} with optimistic
- * concurrency. A change is decided on the records up to some offset, and appended as one batch at exactly that offset.
- * If another broker wrote first, it is decided again. So no writer is elected, and no id is assigned twice.
- * Thread-safe.
+ * concurrency. A change is computed from the records up to some offset, and appended as one batch only if the log still
+ * ends there. If another broker wrote first, the change is computed again. So no single writer has to be elected, and
+ * no id is assigned twice. Thread-safe.
  */
 public final class SchemaStore {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaStore.class);

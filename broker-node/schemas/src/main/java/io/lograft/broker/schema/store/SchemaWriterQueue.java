@@ -4,8 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives brokers first-come, first-served turns at appending to {@code __schemas}. Otherwise the leader's own writes
- * would always win, because it learns of each commit first. Thread-safe.
+ * Gives brokers first-come, first-served turns at appending to {@code __schemas}, the schema registry's log. A write
+ * succeeds only if its broker has seen all earlier ones. Without turns, the partition leader's writes would always win,
+ * because the leader learns of each commit first. Thread-safe.
  */
 final class SchemaWriterQueue {
     /** A writer that has died holds up the others this long. One that is only slow has to decide again. */

@@ -13,8 +13,8 @@ import org.apache.avro.Schema;
 /**
  * Reads one payload in Avro's binary encoding.
  *
- * <p>Avro's own reader builds the whole object first, and believes the counts in the payload. This one passes each
- * value on as it reads.
+ * <p>Avro's own reader builds the whole object first, and trusts the element counts in the payload. This reader instead
+ * passes each value to a visitor as soon as it is read.
  */
 final class AvroBinaryReader {
     private static final int DEPTH_MAX = 200;

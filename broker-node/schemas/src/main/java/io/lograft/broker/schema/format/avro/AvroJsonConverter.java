@@ -184,7 +184,10 @@ final class AvroJsonConverter implements AvroValueVisitor {
         return schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
     }
 
-    /** Empty for other types, and for a value that is out of range, which then shows as a number. */
+    /**
+     * Formats the value of an Avro date or time logical type. Returns empty for any other type or an out-of-range
+     * value, which is then shown as a number.
+     */
     private static Optional<String> time(String logicalType, long value) {
         try {
             return Optional.ofNullable(

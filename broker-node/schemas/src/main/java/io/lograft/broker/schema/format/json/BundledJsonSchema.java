@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A JSON Schema bundled with the used parts of its references into one draft 2020-12 document. Each {@code $ref} points
- * into a local table of targets, so no URL ever needs fetching.
+ * One self-contained JSON Schema document (draft 2020-12) that combines a schema with the parts of other schemas that
+ * it references. Each {@code $ref} points into a local table of targets, so no URL ever needs fetching.
  *
- * @param start the pointer to the schema itself
+ * @param start the JSON pointer to the main schema within the document
  * @param chars the approximate size of its text
  */
 record BundledJsonSchema(String start, ObjectNode targets, int chars) {

@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Translates a regular expression from ECMAScript, which JSON Schema uses, into tokens of the JDK's syntax. Each token
- * for one character is a class in brackets. Common extensions such as {@code (?i)} and {@code [[:alpha:]]} work too.
+ * Translates a regular expression from ECMAScript syntax, which JSON Schema uses, into a list of tokens in the JDK's
+ * syntax. A token that matches one character is always written as a character class, {@code [...]}. Common extensions
+ * such as {@code (?i)} and {@code [[:alpha:]]} work too.
  */
 final class EcmaRegexTranslator {
     private static final String ESCAPE =

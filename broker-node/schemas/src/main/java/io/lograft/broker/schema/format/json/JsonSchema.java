@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A JSON Schema of the drafts 4 to 2020-12. */
+/** A parsed JSON Schema in the schema registry. Drafts 4 to 2020-12 are supported. */
 public final class JsonSchema extends ParsedSchema {
     private final String text;
     private final String fingerprint;

@@ -18,10 +18,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Bundles a JSON Schema and the parts of its references that it uses into one {@link BundledJsonSchema}. Used once.
+ * Bundles a JSON Schema and the parts of other schemas that it references into one {@link BundledJsonSchema}. An
+ * instance builds one bundle.
  *
- * <p>The target of a dynamic reference depends on the path to it. So a target is copied once for each set of dynamic
- * anchors that it is reached with, and the copies have only static references.
+ * <p>The target of a dynamic reference depends on the path by which validation reaches the reference. So a target is
+ * copied once for each set of dynamic anchors that it is reached with, and the copies have only static references.
  */
 final class JsonSchemaBundler {
     private static final int NAME_CHARS = 16;

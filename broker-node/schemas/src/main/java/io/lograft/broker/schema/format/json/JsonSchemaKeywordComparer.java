@@ -12,8 +12,9 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 
 /**
- * Compares keywords such as type, enum and bounds in a JSON Schema compatibility check. The reader is one schema
- * without unions or references, and each of its keywords must be implied by the writer's.
+ * Compares keywords such as type, enum and bounds between a reader schema and a writer schema, in a JSON Schema
+ * compatibility check. The writer schema must imply each keyword of the reader schema. The reader schema that is passed
+ * in has no unions or references.
  */
 final class JsonSchemaKeywordComparer {
     /** Confluent's compatibility check ignores these keywords, so a change gets only a warning. */

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 /**
  * Compares object properties and array items in a JSON Schema compatibility check.
  *
- * <p>An object is open unless {@code additionalProperties} is false. Its documents may then have any further property
- * with any type, so a reader that declares a new property is incompatible.
+ * <p>Unless the writer's schema sets {@code additionalProperties} to false, its documents may have undeclared
+ * properties of any type. A reader's schema that declares a new property is then incompatible, because existing
+ * documents may have that property with another type.
  */
 final class JsonSchemaPropertyComparer {
     private static final String LENIENT = "set the subject's compatibilityPolicy to LENIENT";

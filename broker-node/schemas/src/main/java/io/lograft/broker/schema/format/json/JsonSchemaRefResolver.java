@@ -65,7 +65,7 @@ final class JsonSchemaRefResolver {
         return homes.get(schema);
     }
 
-    /** Empty if the reference in this schema leads nowhere. */
+    /** Returns the target of a reference that appears in the given schema, or empty if it cannot be resolved. */
     Optional<Target> find(JsonNode schema, String ref) {
         String base = resourceOf(schema).base;
         String written = withoutFragment(ref);

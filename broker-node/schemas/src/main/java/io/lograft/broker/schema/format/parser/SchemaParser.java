@@ -17,10 +17,11 @@ import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
 import java.util.List;
 
 /**
- * Parses a schema of any format.
+ * Parses an Avro, Protobuf or JSON schema for the schema registry.
  *
- * <p>The {@code references} are the whole closure: each name once, and after those that it refers to. A Protobuf schema
- * is .proto text, or a {@code FileDescriptorProto} in Base64.
+ * <p>The {@code references} argument lists all schemas that are referenced, directly or indirectly. Each is listed
+ * once, after the schemas that it refers to. A Protobuf schema is .proto text, or a {@code FileDescriptorProto} in
+ * Base64.
  */
 public final class SchemaParser {
     private SchemaParser() {}

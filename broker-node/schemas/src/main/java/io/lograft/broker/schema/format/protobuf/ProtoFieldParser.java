@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Parses the fields of .proto text. A map or a group declares a message too, which goes to the parameter {@code types}. */
+/**
+ * Parses the field declarations in .proto text. A map or group field also declares a nested message type, which the
+ * methods pass to their {@code types} callback.
+ */
 final class ProtoFieldParser {
     private static final Pattern SCALAR = Pattern.compile("double|float|bool|string|bytes|([us]?int|s?fixed)(32|64)");
     private static final Map<String, Label> LABELS = Map.of(

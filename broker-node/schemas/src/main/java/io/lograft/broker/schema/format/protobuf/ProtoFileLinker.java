@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Links a Protobuf schema with its imports. Each is a descriptor in base64, or .proto text. */
+/**
+ * Links a Protobuf schema with the files that it imports. The schema and each import may be either .proto text or a
+ * base64-encoded descriptor.
+ */
 final class ProtoFileLinker {
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=]++");
 

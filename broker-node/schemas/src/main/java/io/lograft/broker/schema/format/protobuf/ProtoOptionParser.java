@@ -7,7 +7,10 @@ import java.util.StringJoiner;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Parses the options of .proto text. It leaves their values to Protobuf's library, whose text format they have. */
+/**
+ * Parses the option declarations in a .proto file. Option values are written in Protobuf's text format, so their
+ * parsing is left to Protobuf's library.
+ */
 final class ProtoOptionParser {
     static final String UNINTERPRETED = "uninterpreted_option";
 

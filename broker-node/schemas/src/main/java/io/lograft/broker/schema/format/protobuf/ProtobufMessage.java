@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  * The Protobuf message in a record's key or value: its bytes, and its type, which Confluent's wire format identifies by
  * a path of message indexes.
  *
- * <p>Serializers disagree about the path. Python's counts map entry types, JavaScript's does not, and KafkaJS writes
- * none. So each interpretation is tried until the bytes match. Validation requires a path, because all other
- * deserializers fail without one.
+ * <p>Serializers disagree about the path. The Python serializer includes map entry types in the indexes, the JavaScript
+ * one does not, and KafkaJS writes no path. So each interpretation is tried until the bytes match. Validation requires
+ * a path, because all other deserializers fail without one.
  */
 record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
     private static final int PATH_MAX = 100;
