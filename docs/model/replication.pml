@@ -57,7 +57,7 @@ byte joiners = 0;
 
 /* ---- the brokers */
 
-/* What each has heard of the metadata [PartitionConfiguration]; the last three only for who takes itself for leader. */
+/* What each has heard of the metadata [PartitionLeaderAndIsr]; the last three only for who takes itself for leader. */
 byte seenLeader[BROKERS] = 0;
 byte seenLeaderEpoch[BROKERS] = 1;
 byte seenIsr[BROKERS] = {ALL, 0, 0};

@@ -1,4 +1,4 @@
-// The JSON that the console's routes answer with. ConsoleAnswersTest generates it from the records of ConsoleApi.
+// The JSON that the console's routes answer with. ConsoleAnswersTest generates it from the records of ConsoleApiRoutes.
 // biome-ignore-all format: the file is generated
 
 /** By path below /api/. */

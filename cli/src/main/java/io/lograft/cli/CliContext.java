@@ -135,7 +135,7 @@ public record CliContext(
 
     /**
      * Returns whether the output is JSON. Only commands that stream records or print through the broker's code need
-     * this; the others print a {@link CommandResult}.
+     * this; the others print a {@link CliCommandResult}.
      */
     public boolean isJson() {
         return format == OutputFormat.JSON;
@@ -147,7 +147,7 @@ public record CliContext(
     }
 
     /** Shows a result in the form that was asked for. */
-    public void print(CommandResult result) {
+    public void print(CliCommandResult result) {
         tool.results().ifPresentOrElse(printer -> printer.accept(result), () -> format.print(result, out));
         result.afterwards().run();
     }

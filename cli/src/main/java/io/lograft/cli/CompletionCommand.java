@@ -20,7 +20,7 @@ final class CompletionCommand implements Callable<Integer> {
         CliContext context = CliContext.of(spec);
         String script = AutoComplete.bash("lograft", spec.root().commandLine());
         record Completion(String script) {}
-        context.print(CommandResult.of(new Completion(script), out -> out.print(script)));
+        context.print(CliCommandResult.of(new Completion(script), out -> out.print(script)));
         return Main.DONE;
     }
 }

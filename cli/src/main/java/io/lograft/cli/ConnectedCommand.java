@@ -26,7 +26,8 @@ public abstract class ConnectedCommand implements Callable<Integer> {
     }
 
     /** Runs the command. A {@link LograftException} becomes the line of an error and exit status 1. */
-    protected abstract CommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException;
+    protected abstract CliCommandResult run(CliContext context, Lograft cluster)
+            throws InterruptedException, IOException;
 
     /** Creates the exception for an invalid command line. */
     protected final ParameterException wrongUsage(String message) {

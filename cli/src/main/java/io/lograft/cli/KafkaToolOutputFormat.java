@@ -12,10 +12,10 @@ import java.util.function.Function;
  * @param records returns the bytes to print for a record
  */
 public record KafkaToolOutputFormat(
-        Optional<Consumer<CommandResult>> results, Optional<Function<ConsumerRecord, byte[]>> records) {
+        Optional<Consumer<CliCommandResult>> results, Optional<Function<ConsumerRecord, byte[]>> records) {
     public static final KafkaToolOutputFormat NONE = new KafkaToolOutputFormat(Optional.empty(), Optional.empty());
 
-    public static KafkaToolOutputFormat ofResults(Consumer<CommandResult> results) {
+    public static KafkaToolOutputFormat ofResults(Consumer<CliCommandResult> results) {
         return new KafkaToolOutputFormat(Optional.of(results), Optional.empty());
     }
 

@@ -4,7 +4,7 @@ import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.cluster.BrokerCommand;
 import io.lograft.cli.cluster.ClusterCommand;
 import io.lograft.cli.consume.ConsumeCommand;
-import io.lograft.cli.diagnostics.ClientCommand;
+import io.lograft.cli.diagnostics.ClientConnectionsCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;
 import io.lograft.cli.kubernetes.KubernetesCommand;
@@ -62,7 +62,7 @@ import picocli.CommandLine.TypeConversionException;
  * The entry point of the {@code lograft} CLI. The exit status is 0 for success, 1 for failure (with one line
  * {@code error: CODE: why} on stderr), and 2 for a usage error.
  *
- * <p>Most commands extend {@link ConnectedCommand} and return a {@link CommandResult}. The others implement
+ * <p>Most commands extend {@link ConnectedCommand} and return a {@link CliCommandResult}. The others implement
  * {@code Callable<Integer>} and use {@link CliContext#of}.
  */
 @Command(
@@ -141,7 +141,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("group", GroupCommand::new);
         nouns.put("queue", QueueCommands::new);
         nouns.put("schema", SchemaCommand::new);
-        nouns.put("client", ClientCommand::new);
+        nouns.put("client", ClientConnectionsCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);
         nouns.put("table", IcebergTableCommand::new);
@@ -253,7 +253,7 @@ public final class Main implements Callable<Integer> {
     private CommandLine commandLine(String[] args) {
         CommandLine commandLine = new CommandLine(this);
         Map<String, Supplier<Object>> nouns = nouns();
-        String asked = IntStream.range(0, args.length)
+        String requested = IntStream.range(0, args.length)
                 .filter(at -> at == 0
                         || !List.of("--security", "--profile", "--output", "-o").contains(args[at - 1]))
                 .mapToObj(at -> args[at])
@@ -261,7 +261,7 @@ public final class Main implements Callable<Integer> {
                 .findFirst()
                 .orElse(null);
         nouns.forEach((noun, command) -> {
-            if (asked == null || asked.equals(noun) || asked.equals(COMPLETION)) {
+            if (requested == null || requested.equals(noun) || requested.equals(COMPLETION)) {
                 commandLine.addSubcommand(noun, command.get());
             }
         });

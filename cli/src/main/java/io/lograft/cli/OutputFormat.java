@@ -9,7 +9,7 @@ public enum OutputFormat {
     /** One JSON document with stable field names; for streams one per line. */
     JSON;
 
-    void print(CommandResult result, CommandOutputStream out) {
+    void print(CliCommandResult result, CommandOutputStream out) {
         switch (this) {
             case TABLE -> result.text().accept(out);
             case JSON -> result.document().map(Json::write).ifPresent(out::println);

@@ -1,7 +1,7 @@
 /**
  * The command line, one class per command. {@link io.lograft.cli.Main} is the entry; {@link io.lograft.cli.CliContext}
- * gives a command the cluster to talk to. A command returns a {@link io.lograft.cli.CommandResult}, and does not know
- * in which format that is printed. No other module uses this one.
+ * gives a command the cluster to talk to. A command returns a {@link io.lograft.cli.CliCommandResult}, and does not
+ * know in which format that is printed. No other module uses this one.
  *
  * <p>This package has what the commands share. The commands themselves are in a package for each subject.
  *

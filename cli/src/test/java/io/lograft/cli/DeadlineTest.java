@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.member.BrokerReadiness;
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.cli.local.BrokerStartupProgress;
 import io.lograft.cli.local.ReadyProbe;
 import io.lograft.client.LograftException;
@@ -67,15 +67,15 @@ class DeadlineTest {
     void aStartingBrokerMakesProgressByNewStatesAndByWorkOfItsOwn() {
         BrokerStartupProgress start = new BrokerStartupProgress();
         assertThat(start.observe(
-                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWait.LOG_RECOVERY)),
+                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWaitReason.LOG_RECOVERY)),
                         Duration.ofSeconds(1)))
                 .isTrue();
         assertThat(start.observe(
-                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWait.LOG_RECOVERY)),
+                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWaitReason.LOG_RECOVERY)),
                         Duration.ofMillis(1_500)))
                 .isFalse();
         assertThat(start.observe(
-                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWait.LOG_RECOVERY)),
+                        new ReadyProbe.Readiness(BrokerReadiness.RECOVERING, Set.of(StartupWaitReason.LOG_RECOVERY)),
                         Duration.ofSeconds(2)))
                 .isTrue();
         assertThat(start.observe(

@@ -10,7 +10,7 @@ import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.client.reassign.ReassignmentOutcome;
 import io.lograft.client.storage.LogDirectories;
 import io.lograft.client.transport.ClientRpcSender;
-import io.lograft.client.transport.OffsetLookup;
+import io.lograft.client.transport.ListOffsetsClient;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
@@ -459,12 +459,12 @@ public final class Admin implements QueueTopics {
      * high watermark.
      */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Isolation isolation) {
-        return offsets.existing(partitions, new OffsetLookup.Latest(isolation));
+        return offsets.existing(partitions, new ListOffsetsClient.Latest(isolation));
     }
 
     /** Returns the log start offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return offsets.existing(partitions, new OffsetLookup.Earliest());
+        return offsets.existing(partitions, new ListOffsetsClient.Earliest());
     }
 
     /**

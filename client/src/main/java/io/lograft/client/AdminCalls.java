@@ -1,7 +1,7 @@
 package io.lograft.client;
 
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
@@ -67,13 +67,14 @@ final class AdminCalls {
     <Q, R, T> CompletableFuture<T> callLongRunning(
             ClientRpcSender.Request<Q, R> rpc, Duration timeout, Function<R, T> decode) {
         // The broker times out first, so that its response reports the outcome.
-        return decoded(session.calls().anyBroker(rpc, RetryRule.LONG_CHANGE, timeout.toMillis() + timeoutMs), decode);
+        return decoded(
+                session.calls().anyBroker(rpc, ClientRetryPolicy.LONG_CHANGE, timeout.toMillis() + timeoutMs), decode);
     }
 
     private static <R, T> CompletableFuture<T> decoded(
             CompletableFuture<ClientRpcSender.Reply<R>> reply, Function<R, T> decode) {
         CompletableFuture<T> done = new CompletableFuture<>();
-        ClientRpcSender.onReply(reply, done, known -> AdminReplies.finish(done, known, decode));
+        ClientRpcSender.onReply(reply, done, known -> AdminProtoConverter.finish(done, known, decode));
         return done;
     }
 

@@ -19,7 +19,7 @@ final class AssignedPartitions {
     /** Where a partition without a position starts; null if the application has to seek. */
     private final LogStartOrEnd reset;
 
-    private final Map<TopicPartition, ConsumerPartition> assigned = new LinkedHashMap<>();
+    private final Map<TopicPartition, ConsumerPartitionState> assigned = new LinkedHashMap<>();
     /** Counts started partitions, so that each has its own range of generations. */
     private long startedCount;
 
@@ -34,7 +34,7 @@ final class AssignedPartitions {
     }
 
     /** Returns a live view of the partitions, in the order in which they were started. */
-    Map<TopicPartition, ConsumerPartition> byName() {
+    Map<TopicPartition, ConsumerPartitionState> byName() {
         return Collections.unmodifiableMap(assigned);
     }
 
@@ -48,11 +48,11 @@ final class AssignedPartitions {
     }
 
     Map<TopicPartition, OffsetAndMetadata> positions() {
-        return ConsumerPartition.positions(assigned);
+        return ConsumerPartitionState.positions(assigned);
     }
 
-    ConsumerPartition of(TopicPartition partition) {
-        ConsumerPartition found = assigned.get(partition);
+    ConsumerPartitionState of(TopicPartition partition) {
+        ConsumerPartitionState found = assigned.get(partition);
         if (found == null) {
             throw new IllegalArgumentException("partition " + partition + " is not assigned");
         }
@@ -69,14 +69,14 @@ final class AssignedPartitions {
      *
      * @param fromNowOn where to start if only new records are wanted
      * @param lookup called in that case; the callback that it returns receives the resolved offset, or
-     *     {@link ConsumerPartition#UNKNOWN} if the application seeks first
+     *     {@link ConsumerPartitionState#UNKNOWN} if the application seeks first
      */
     void begin(
             TopicPartition partition,
             OffsetCommitEntry committed,
             SeekTarget fromNowOn,
             Supplier<LongConsumer> lookup) {
-        ConsumerPartition added = new ConsumerPartition(partition, runtime, ++startedCount << 32);
+        ConsumerPartitionState added = new ConsumerPartitionState(partition, runtime, ++startedCount << 32);
         assigned.put(partition, added);
         if (committed != null) {
             added.resumeAt(committed.offset(), committed.leaderEpoch());

@@ -1,9 +1,9 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.client.transport.ClientRpcSender;
-import io.lograft.client.transport.OffsetLookup;
+import io.lograft.client.transport.ListOffsetsClient;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -28,7 +28,7 @@ final class BlockingOffsetLookup {
     }
 
     List<TopicPartition> partitionsOf(String topic) {
-        ClusterView.Topic known = awaitTopic(topic);
+        ClientMetadataSnapshot.Topic known = awaitTopic(topic);
         List<TopicPartition> partitions = new ArrayList<>();
         for (int i = 0; i < known.partitions().size(); i++) {
             partitions.add(new TopicPartition(topic, i));
@@ -37,7 +37,7 @@ final class BlockingOffsetLookup {
     }
 
     void checkExists(TopicPartition partition) {
-        ClusterView.Topic topic = awaitTopic(partition.topic());
+        ClientMetadataSnapshot.Topic topic = awaitTopic(partition.topic());
         if (partition.partition() >= topic.partitions().size()) {
             throw new LograftException(
                     ErrorCode.UNKNOWN_PARTITION,
@@ -46,14 +46,14 @@ final class BlockingOffsetLookup {
         }
     }
 
-    ClusterView.Topic awaitTopic(String topic) {
-        ClusterView.Topic known = session.metadata().view().topics().get(topic);
+    ClientMetadataSnapshot.Topic awaitTopic(String topic) {
+        ClientMetadataSnapshot.Topic known = session.metadata().view().topics().get(topic);
         if (known != null) {
             return known;
         }
         long waitMs =
                 session.metadata().view().isEmpty() ? requestTimeoutMs : Math.min(TOPIC_WAIT_MS, requestTimeoutMs);
-        ClientRpcSender.Reply<ClusterView> reply =
+        ClientRpcSender.Reply<ClientMetadataSnapshot> reply =
                 session.awaitTopic(topic, waitMs, waitMs).join();
         if (reply.failure() != null && reply.response().isEmpty()) {
             throw new LograftException(reply.failure());
@@ -63,7 +63,7 @@ final class BlockingOffsetLookup {
                 .orElseThrow(() -> new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic '" + topic + "'"));
     }
 
-    Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions, OffsetLookup.Spec spec) {
+    Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions, ListOffsetsClient.Spec spec) {
         return offsets(lookUp(sameQueryFor(partitions, spec)));
     }
 
@@ -71,18 +71,19 @@ final class BlockingOffsetLookup {
      * Looks up offsets without checking that the partitions exist. A missing partition is waited for like one without a
      * leader.
      */
-    Map<TopicPartition, Long> existing(Collection<TopicPartition> partitions, OffsetLookup.Spec spec) {
+    Map<TopicPartition, Long> existing(Collection<TopicPartition> partitions, ListOffsetsClient.Spec spec) {
         return offsets(queryLeaders(sameQueryFor(partitions, spec)));
     }
 
     /** The record with the greatest timestamp, of partitions that have one. */
     Map<TopicPartition, OffsetAndTimestamp> withMaxTimestamp(Collection<TopicPartition> partitions) {
-        return found(queryLeaders(sameQueryFor(partitions, new OffsetLookup.MaxTimestamp())));
+        return found(queryLeaders(sameQueryFor(partitions, new ListOffsetsClient.MaxTimestamp())));
     }
 
     Map<TopicPartition, OffsetAndTimestamp> forTimes(Map<TopicPartition, Long> timesMs, Isolation isolation) {
-        Map<TopicPartition, OffsetLookup.Spec> specs = new HashMap<>();
-        timesMs.forEach((partition, timeMs) -> specs.put(partition, new OffsetLookup.AtOrAfter(timeMs, isolation)));
+        Map<TopicPartition, ListOffsetsClient.Spec> specs = new HashMap<>();
+        timesMs.forEach(
+                (partition, timeMs) -> specs.put(partition, new ListOffsetsClient.AtOrAfter(timeMs, isolation)));
         return found(lookUp(specs));
     }
 
@@ -101,18 +102,19 @@ final class BlockingOffsetLookup {
     /** Returns the last sequence of a named producer in each partition, or 0 if a partition has none. */
     Map<TopicPartition, Long> lastSequences(String producerName, String topic) {
         Map<TopicPartition, Long> sequences = new HashMap<>();
-        queryLeaders(sameQueryFor(partitionsOf(topic), new OffsetLookup.LastOf(producerName)))
+        queryLeaders(sameQueryFor(partitionsOf(topic), new ListOffsetsClient.LastOf(producerName)))
                 .forEach((partition, result) -> sequences.put(partition, result.sequence()));
         return sequences;
     }
 
-    private Map<TopicPartition, OffsetLookup.Result> lookUp(Map<TopicPartition, OffsetLookup.Spec> specs) {
+    private Map<TopicPartition, ListOffsetsClient.Result> lookUp(Map<TopicPartition, ListOffsetsClient.Spec> specs) {
         specs.keySet().forEach(this::checkExists);
         return queryLeaders(specs);
     }
 
-    private Map<TopicPartition, OffsetLookup.Result> queryLeaders(Map<TopicPartition, OffsetLookup.Spec> specs) {
-        ClientRpcSender.Reply<Map<TopicPartition, OffsetLookup.Result>> reply =
+    private Map<TopicPartition, ListOffsetsClient.Result> queryLeaders(
+            Map<TopicPartition, ListOffsetsClient.Spec> specs) {
+        ClientRpcSender.Reply<Map<TopicPartition, ListOffsetsClient.Result>> reply =
                 session.offsets().lookUpAll(specs, requestTimeoutMs).join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());
@@ -120,20 +122,21 @@ final class BlockingOffsetLookup {
         return reply.response();
     }
 
-    private static Map<TopicPartition, OffsetLookup.Spec> sameQueryFor(
-            Collection<TopicPartition> partitions, OffsetLookup.Spec spec) {
-        Map<TopicPartition, OffsetLookup.Spec> specs = new HashMap<>();
+    private static Map<TopicPartition, ListOffsetsClient.Spec> sameQueryFor(
+            Collection<TopicPartition> partitions, ListOffsetsClient.Spec spec) {
+        Map<TopicPartition, ListOffsetsClient.Spec> specs = new HashMap<>();
         partitions.forEach(partition -> specs.put(partition, spec));
         return specs;
     }
 
-    private static Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetLookup.Result> results) {
+    private static Map<TopicPartition, Long> offsets(Map<TopicPartition, ListOffsetsClient.Result> results) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         results.forEach((partition, result) -> offsets.put(partition, result.offset()));
         return offsets;
     }
 
-    private static Map<TopicPartition, OffsetAndTimestamp> found(Map<TopicPartition, OffsetLookup.Result> results) {
+    private static Map<TopicPartition, OffsetAndTimestamp> found(
+            Map<TopicPartition, ListOffsetsClient.Result> results) {
         Map<TopicPartition, OffsetAndTimestamp> found = new HashMap<>();
         results.forEach((partition, result) -> {
             if (result.offset() >= 0) {
@@ -146,7 +149,7 @@ final class BlockingOffsetLookup {
     /** Waits for the client's first metadata, and throws if no broker responds in time. */
     void awaitFirstView() {
         if (session.metadata().view().isEmpty()) {
-            ClientRpcSender.Reply<ClusterView> reply = session.metadata()
+            ClientRpcSender.Reply<ClientMetadataSnapshot> reply = session.metadata()
                     .await(view -> !view.isEmpty(), requestTimeoutMs)
                     .join();
             if (reply.failure() != null) {

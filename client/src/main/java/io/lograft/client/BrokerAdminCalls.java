@@ -31,14 +31,14 @@ final class BrokerAdminCalls {
     CompletableFuture<ClusterDescription> describeCluster() {
         return calls.call(
                 idempotent(MetadataServiceGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance()),
-                AdminReplies::cluster);
+                AdminProtoConverter::cluster);
     }
 
     CompletableFuture<List<BrokerFencing>> describeFencing() {
         return calls.call(
                 idempotent(AdminServiceGrpc.getDescribeFencingMethod(), DescribeFencingRequest.getDefaultInstance()),
                 reply -> reply.getBrokersList().stream()
-                        .map(AdminReplies::fencing)
+                        .map(AdminProtoConverter::fencing)
                         .toList());
     }
 
@@ -47,7 +47,7 @@ final class BrokerAdminCalls {
                 DrainBrokerRequest.newBuilder().setBrokerId(brokerId).build();
         return calls.call(
                 idempotent(AdminServiceGrpc.getDrainBrokerMethod(), request),
-                reply -> AdminReplies.drain(brokerId, reply));
+                reply -> AdminProtoConverter.drain(brokerId, reply));
     }
 
     CompletableFuture<Void> undrainBroker(int brokerId) {

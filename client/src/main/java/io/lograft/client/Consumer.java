@@ -3,7 +3,7 @@ package io.lograft.client;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.client.transport.ConsumerRuntime;
-import io.lograft.client.transport.OffsetLookup;
+import io.lograft.client.transport.ListOffsetsClient;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
@@ -273,8 +273,8 @@ public final class Consumer implements AutoCloseable {
     public long position(TopicPartition partition) {
         enter();
         try {
-            ConsumerPartition read = assigned.of(partition);
-            if (read.position() == ConsumerPartition.UNKNOWN) {
+            ConsumerPartitionState read = assigned.of(partition);
+            if (read.position() == ConsumerPartitionState.UNKNOWN) {
                 if (read.pendingTarget() == null) {
                     throw AssignedPartitions.noPosition(partition);
                 }
@@ -384,7 +384,7 @@ public final class Consumer implements AutoCloseable {
      * subscriber. If the subscriber throws, that record and those after it are not committed.
      */
     public Flow.Publisher<ConsumerRecord> publisher() {
-        return new RecordPublisher(this);
+        return new ConsumerFlowPublisher(this);
     }
 
     private void serve() {
@@ -533,12 +533,12 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns the log start offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return offsetQueries.ends(partitions, new OffsetLookup.Earliest());
+        return offsetQueries.ends(partitions, new ListOffsetsClient.Earliest());
     }
 
     /** Returns the last stable offset of each partition, or its high watermark with {@link Isolation#UNCOMMITTED}. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-        return offsetQueries.ends(partitions, new OffsetLookup.Latest(isolation));
+        return offsetQueries.ends(partitions, new ListOffsetsClient.Latest(isolation));
     }
 
     /**

@@ -29,7 +29,7 @@ final class ConsumerPoller {
 
     private final ConsumerRuntime runtime;
     private final ConsumerOptions options;
-    private final Map<TopicPartition, ConsumerPartition> assigned;
+    private final Map<TopicPartition, ConsumerPartitionState> assigned;
     private final Map<Integer, Long> consumedBytes = new HashMap<>();
     /** Null without a group. */
     private final ConsumerRebalanceHandler group;
@@ -47,7 +47,7 @@ final class ConsumerPoller {
     ConsumerPoller(
             ConsumerRuntime runtime,
             ConsumerOptions options,
-            Map<TopicPartition, ConsumerPartition> assigned,
+            Map<TopicPartition, ConsumerPartitionState> assigned,
             ConsumerRebalanceHandler group,
             ConsumerMemoryTracker held) {
         this.held = held;
@@ -105,7 +105,7 @@ final class ConsumerPoller {
 
     private void restartInterrupted() {
         if (!interrupted.isEmpty()) {
-            interrupted.stream().map(assigned::get).filter(Objects::nonNull).forEach(ConsumerPartition::restart);
+            interrupted.stream().map(assigned::get).filter(Objects::nonNull).forEach(ConsumerPartitionState::restart);
             interrupted.clear();
         }
     }
@@ -117,7 +117,7 @@ final class ConsumerPoller {
         return taken;
     }
 
-    private static void throwIfFailed(ConsumerPartition partition) {
+    private static void throwIfFailed(ConsumerPartitionState partition) {
         if (partition.failure() != null) {
             throw new LograftException(partition.failure());
         }
@@ -162,7 +162,7 @@ final class ConsumerPoller {
      */
     private boolean readCurrent(List<ConsumerRecord> records, int max) {
         FetchedChunk chunk = current.chunk();
-        ConsumerPartition partition = assigned.get(chunk.partition());
+        ConsumerPartitionState partition = assigned.get(chunk.partition());
         Failure failure = chunk.failure();
         boolean isStale = partition == null || partition.generation() != chunk.generation();
         // The group revokes the partitions of a deleted topic, so the application needs no error.
@@ -187,7 +187,7 @@ final class ConsumerPoller {
             }
             return fail(failure, records, true);
         } else if (chunk.records() == null) {
-            if (partition.position() != ConsumerPartition.UNKNOWN && partition.position() != chunk.position()) {
+            if (partition.position() != ConsumerPartitionState.UNKNOWN && partition.position() != chunk.position()) {
                 LOG.warn(
                         "partition {}: offset {} does not exist any more; reading continues at {}",
                         chunk.partition(),

@@ -1,12 +1,12 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
 import io.lograft.client.core.group.GroupMemberPort;
 import io.lograft.client.core.group.GroupMemberSettings;
 import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.OffsetCommitEntry;
-import io.lograft.client.core.group.PendingAssignments;
+import io.lograft.client.core.group.PendingConsumerAssignments;
 import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.client.transport.ClientObserver.RebalanceKind;
 import io.lograft.client.transport.ClientRpcSender;
@@ -220,7 +220,7 @@ final class ConsumerRebalanceHandler {
         session.observers().notifyEach(observer -> observer.rebalanced(groupId, change));
     }
 
-    private void assign(Map<TopicPartition, PendingAssignments.Start> partitions) {
+    private void assign(Map<TopicPartition, PendingConsumerAssignments.Start> partitions) {
         partitions.forEach((partition, start) -> {
             names.put(start.id(), partition);
             ids.put(partition, start.id());
@@ -373,7 +373,7 @@ final class ConsumerRebalanceHandler {
 
     private PartitionId idOf(TopicPartition partition) {
         PartitionId assigned = ids.get(partition);
-        ClusterView.Topic topic = session.metadata().view().topics().get(partition.topic());
+        ClientMetadataSnapshot.Topic topic = session.metadata().view().topics().get(partition.topic());
         if (assigned != null || topic == null) {
             return assigned;
         }

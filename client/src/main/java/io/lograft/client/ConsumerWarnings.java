@@ -1,7 +1,7 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.WarningSchedule;
+import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientWarningRateLimiter;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.Session;
@@ -25,7 +25,7 @@ final class ConsumerWarnings {
 
     private final Session session;
     private final ConsumerRuntime runtime;
-    private final WarningSchedule schedule = new WarningSchedule();
+    private final ClientWarningRateLimiter schedule = new ClientWarningRateLimiter();
     private java.util.function.Consumer<String> listener = LOG::warn;
     private long checkedNs = System.nanoTime();
 
@@ -53,7 +53,7 @@ final class ConsumerWarnings {
         session.metadata()
                 .outage()
                 .ifPresent(failure -> problems.put("", "no broker can be reached, trying again: " + failure));
-        ClusterView view = session.metadata().view();
+        ClientMetadataSnapshot view = session.metadata().view();
         if (group != null && group.isSubscribed() && !view.isEmpty()) {
             group.coordinatorFailure()
                     .ifPresent(failure ->
@@ -78,7 +78,7 @@ final class ConsumerWarnings {
         return problems;
     }
 
-    private static boolean hasNoLeader(ClusterView view, TopicPartition partition) {
+    private static boolean hasNoLeader(ClientMetadataSnapshot view, TopicPartition partition) {
         return view.topic(partition.topic())
                 .filter(topic -> partition.partition() < topic.partitions().size())
                 .map(topic -> topic.partitions().get(partition.partition()).leader() < 0)

@@ -53,7 +53,7 @@ final class FetchedChunkDecoder {
      * Adds records until {@code out} has {@code max}, and returns true once the chunk is exhausted. After corrupt data,
      * every call returns false, and {@link #failure} describes the error.
      */
-    boolean read(ConsumerPartition partition, List<ConsumerRecord> out, int max) {
+    boolean read(ConsumerPartitionState partition, List<ConsumerRecord> out, int max) {
         while (failure == null) {
             if (cursor == null && out.isEmpty()) {
                 held.releaseFinished();
@@ -73,7 +73,7 @@ final class FetchedChunkDecoder {
         return false;
     }
 
-    private void readRecord(ConsumerPartition partition, List<ConsumerRecord> out) {
+    private void readRecord(ConsumerPartitionState partition, List<ConsumerRecord> out) {
         if (cursor.advance()) {
             long offset = cursor.record().offset();
             if (offset >= partition.position() && takeForHeaders(cursor.record())) {
@@ -134,7 +134,7 @@ final class FetchedChunkDecoder {
         return failure == null;
     }
 
-    private boolean nextBatch(ConsumerPartition partition) {
+    private boolean nextBatch(ConsumerPartitionState partition) {
         while (batches.advance()) {
             batch = batches.batch();
             if (batch.lastOffset() < partition.position()) {

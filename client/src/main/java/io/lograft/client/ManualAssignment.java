@@ -1,10 +1,10 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.SeekTarget;
-import io.lograft.client.core.group.ConsumerStartPositions;
 import io.lograft.client.core.group.GroupOffsets;
+import io.lograft.client.core.group.LatestOffsetResetResolver;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.transport.Session;
 import io.lograft.model.PartitionId;
@@ -29,7 +29,7 @@ final class ManualAssignment {
     /** Null without a group. */
     private final ConsumerRebalanceHandler group;
 
-    private final ConsumerStartPositions startPositions = new ConsumerStartPositions();
+    private final LatestOffsetResetResolver startPositions = new LatestOffsetResetResolver();
 
     /** Topics of which all partitions are read, without a group that assigns them. */
     private Map<String, TopicId> wholeTopics = Map.of();
@@ -74,7 +74,8 @@ final class ManualAssignment {
     /** Starts reading partitions that were added to topics that are assigned as a whole. */
     void beginAdded() {
         wholeTopics.forEach((name, id) -> {
-            ClusterView.Topic topic = session.metadata().view().topics().get(name);
+            ClientMetadataSnapshot.Topic topic =
+                    session.metadata().view().topics().get(name);
             int count = topic == null || !topic.id().equals(id)
                     ? 0
                     : topic.partitions().size();
@@ -89,13 +90,13 @@ final class ManualAssignment {
     }
 
     private void begin(TopicPartition partition, GroupOffsets progress) {
-        ClusterView.Topic topic = offsetQueries.awaitTopic(partition.topic());
+        ClientMetadataSnapshot.Topic topic = offsetQueries.awaitTopic(partition.topic());
         startPositions.began(topic);
         PartitionId id = new PartitionId(topic.id(), partition.partition());
         OffsetCommitEntry committed = progress.points().get(id);
         // An application may leave partitions out on purpose, so the commits count only for one that came later.
-        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), ConsumerStartPositions.NEVER);
-        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : ConsumerStartPositions.NEVER;
+        long oldestMs = progress.oldestMs().getOrDefault(topic.id(), LatestOffsetResetResolver.NEVER);
+        long sinceMs = topic.isAddedAfter(id.partition(), oldestMs) ? oldestMs : LatestOffsetResetResolver.NEVER;
         SeekTarget fromNowOn = startPositions.of(partition.topic(), id, sinceMs);
         assigned.begin(partition, committed, fromNowOn, () -> group == null ? offset -> {} : group.awaitStart(id));
     }

@@ -67,17 +67,17 @@ public final class NamedProducer implements AutoCloseable {
 
     /** Sends a record. The future completes when it is acknowledged, or fails with {@link LograftException}. */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record, long sequence) {
-        SendOutcome.Future outcome = new SendOutcome.Future();
+        SendResultNotifier.Future outcome = new SendResultNotifier.Future();
         append(record, sequence, outcome);
         return QueueHandlerSendTracker.track(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */
     public void send(ProducerRecord record, long sequence, SendCallback callback) {
-        append(record, sequence, new SendOutcome.Callback(callback));
+        append(record, sequence, new SendResultNotifier.Callback(callback));
     }
 
-    private void append(ProducerRecord record, long sequence, SendOutcome outcome) {
+    private void append(ProducerRecord record, long sequence, SendResultNotifier outcome) {
         if (sequence <= lastSequence || sequence > NamedProducerId.SEQUENCE_MAX) {
             throw new IllegalArgumentException(
                     "sequence " + sequence + " is not in " + (lastSequence + 1) + ".." + NamedProducerId.SEQUENCE_MAX);
@@ -132,13 +132,14 @@ public final class NamedProducer implements AutoCloseable {
     }
 
     /** An outcome with the sequence of its record. */
-    private final class Sequenced implements SendOutcome {
-        private final SendOutcome outcome;
+    private final class Sequenced implements SendResultNotifier {
+        private final SendResultNotifier outcome;
         private final long sequence;
         private final long sequenceRangeId;
         private final boolean hasExplicitTimestamp;
 
-        private Sequenced(SendOutcome outcome, long sequence, long sequenceRangeId, boolean hasExplicitTimestamp) {
+        private Sequenced(
+                SendResultNotifier outcome, long sequence, long sequenceRangeId, boolean hasExplicitTimestamp) {
             this.outcome = outcome;
             this.sequence = sequence;
             this.sequenceRangeId = sequenceRangeId;

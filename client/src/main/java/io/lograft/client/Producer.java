@@ -1,7 +1,7 @@
 package io.lograft.client;
 
-import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionSenderConfig;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.ClientRpcSender;
@@ -64,7 +64,7 @@ public final class Producer implements AutoCloseable {
      * The topics and partitions in which a named producer has stopped; null for other producers. Owned by the thread
      * that sends.
      */
-    private final NamedProducerFailures stops;
+    private final NamedProducerFailureTracker stops;
 
     private final ProducerRuntime runtime;
     private final ProducerRecordCounters counts;
@@ -88,7 +88,7 @@ public final class Producer implements AutoCloseable {
         this.session = session;
         this.options = options;
         this.namedId = name.isEmpty() ? PartitionSenderConfig.NO_NAME : NamedProducerId.of(name);
-        this.stops = namedId == PartitionSenderConfig.NO_NAME ? null : new NamedProducerFailures();
+        this.stops = namedId == PartitionSenderConfig.NO_NAME ? null : new NamedProducerFailureTracker();
         this.delays = new DeliveryDelayChecker(session);
         this.counts = new ProducerRecordCounters(session.observers());
         this.runtime = session.producer(settings(options, name, namedId, transactionalId));
@@ -126,14 +126,14 @@ public final class Producer implements AutoCloseable {
 
     /** Sends a record. The future completes when it is acknowledged, or fails with {@link LograftException}. */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
-        SendOutcome.Future outcome = new SendOutcome.Future();
+        SendResultNotifier.Future outcome = new SendResultNotifier.Future();
         append(record, outcome);
         return QueueHandlerSendTracker.track(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */
     public void send(ProducerRecord record, SendCallback callback) {
-        append(record, new SendOutcome.Callback(callback));
+        append(record, new SendResultNotifier.Callback(callback));
     }
 
     /**
@@ -215,7 +215,7 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    void append(ProducerRecord given, SendOutcome outcome) {
+    void append(ProducerRecord given, SendResultNotifier outcome) {
         ProducerRecord record = options.interceptor().onSend(given);
         counts.addSent();
         outcome.countedBy(counts);
@@ -264,11 +264,15 @@ public final class Producer implements AutoCloseable {
     }
 
     private void add(
-            ProducerPartitionWriter lane, long timestampMs, ProducerRecord record, SendOutcome outcome, int sizeMax) {
+            ProducerPartitionWriter lane,
+            long timestampMs,
+            ProducerRecord record,
+            SendResultNotifier outcome,
+            int sizeMax) {
         Failure failure = stops == null ? null : stops.of(lane.partition());
         if (failure == null) {
             failure = lane.append(timestampMs, record.key(), record.value(), record.headers(), outcome, sizeMax);
-            if (failure != null && stops != null && NamedProducerFailures.blocksLaterRecords(failure.code())) {
+            if (failure != null && stops != null && NamedProducerFailureTracker.blocksLaterRecords(failure.code())) {
                 stops.stop(lane.partition(), failure);
             }
         }
@@ -286,7 +290,7 @@ public final class Producer implements AutoCloseable {
         }
         // The topic may be given more partitions.
         TopicPartition missing = new TopicPartition(topic, partition);
-        stops.stop(missing, NamedProducerFailures.explain(failure, missing, sequence));
+        stops.stop(missing, NamedProducerFailureTracker.explain(failure, missing, sequence));
         return stops.of(missing);
     }
 
@@ -303,7 +307,7 @@ public final class Producer implements AutoCloseable {
     }
 
     /** Returns the topic's partition writers, or fails the outcome and returns null. */
-    private ProducerTopicWriters writersOf(String topic, SendOutcome outcome) {
+    private ProducerTopicWriters writersOf(String topic, SendResultNotifier outcome) {
         Failure stopped = stops == null ? null : stops.of(topic);
         if (stopped != null) {
             outcome.failed(stopped);
@@ -344,7 +348,8 @@ public final class Producer implements AutoCloseable {
                         options.deliveryTimeout().toMillis());
         long waitMs = Math.min(TOPIC_WAIT_MS_MAX, silentMs);
         if (waitMs > 0) {
-            CompletableFuture<ClientRpcSender.Reply<ClusterView>> known = session.awaitTopic(topic, waitMs, silentMs);
+            CompletableFuture<ClientRpcSender.Reply<ClientMetadataSnapshot>> known =
+                    session.awaitTopic(topic, waitMs, silentMs);
             if (known.copy()
                             .completeOnTimeout(null, QUIET_WAIT_MS, TimeUnit.MILLISECONDS)
                             .join()
@@ -353,7 +358,7 @@ public final class Producer implements AutoCloseable {
                         .outage()
                         .ifPresent(why -> LOG.warn("no broker can be reached, waiting up to {} ms: {}", silentMs, why));
             }
-            ClientRpcSender.Reply<ClusterView> reply = known.join();
+            ClientRpcSender.Reply<ClientMetadataSnapshot> reply = known.join();
             if (reply.failure() != null && reply.response().isEmpty()) {
                 return reply.failure();
             }

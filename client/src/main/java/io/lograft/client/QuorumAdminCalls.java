@@ -31,7 +31,7 @@ final class QuorumAdminCalls {
     CompletableFuture<QuorumDescription> describeQuorum() {
         return calls.call(
                 idempotent(AdminServiceGrpc.getDescribeQuorumMethod(), DescribeQuorumRequest.getDefaultInstance()),
-                AdminReplies::quorum);
+                AdminProtoConverter::quorum);
     }
 
     CompletableFuture<QuorumDescription.Change> addVoter(int brokerId, Duration timeout) {
@@ -57,7 +57,8 @@ final class QuorumAdminCalls {
      */
     CompletableFuture<Boolean> replaceVoter(
             int brokerId, Duration timeout, CompletableFuture<ClusterDescription> cluster) {
-        return cluster.thenCombine(describeQuorum(), (known, quorum) -> VoterReplacement.of(brokerId, known, quorum))
+        return cluster.thenCombine(
+                        describeQuorum(), (known, quorum) -> VoterReplacementSteps.of(brokerId, known, quorum))
                 .thenCompose(left -> switch (left) {
                     case NOTHING -> CompletableFuture.completedFuture(false);
                     case ADD -> succeedIfApplied(addVoter(brokerId, timeout), ErrorCode.ALREADY_A_VOTER);

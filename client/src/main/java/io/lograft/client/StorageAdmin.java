@@ -55,7 +55,7 @@ public final class StorageAdmin {
     }
 
     private StorageStatus describe(DescribeStorageRequest.Builder request) {
-        return RemoteStorageReplies.status(
+        return RemoteStorageProtoConverter.status(
                 calls.callAndWait(RemoteStorageServiceGrpc.getDescribeStorageMethod(), request.build()));
     }
 
@@ -65,7 +65,7 @@ public final class StorageAdmin {
                 AdminCalls.idempotent(
                         RemoteStorageServiceGrpc.getCheckStorageMethod(), CheckStorageRequest.getDefaultInstance()),
                 CHECK_TIME,
-                RemoteStorageReplies::check));
+                RemoteStorageProtoConverter::check));
     }
 
     /**
@@ -82,7 +82,7 @@ public final class StorageAdmin {
         StorageVerification found = new StorageVerification(0, 0, 0, 0, List.of(), List.of());
         while (true) {
             VerifyStorageResponse reply = step(request.build());
-            found = RemoteStorageReplies.sum(found, reply);
+            found = RemoteStorageProtoConverter.sum(found, reply);
             if (!reply.hasCursor()) {
                 return found;
             }

@@ -43,22 +43,22 @@ final class TopicAdminCalls {
     CompletableFuture<TopicListing> createTopic(NewTopic topic) {
         ClientRpcSender.Request<CreateTopicsRequest, CreateTopicsResponse> rpc = new ClientRpcSender.Request<>(
                 AdminServiceGrpc.getCreateTopicsMethod(),
-                AdminReplies.creation(topic),
-                reply -> AdminReplies.firstFailure(reply.getResultsList()),
+                AdminProtoConverter.creation(topic),
+                reply -> AdminProtoConverter.firstFailure(reply.getResultsList()),
                 ErrorCode.TOPIC_ALREADY_EXISTS);
         return calls.call(rpc, reply -> reply.getResults(0))
                 .thenCompose(result -> result.hasFailure()
                         ? listed(result.getName()).thenApply(found -> requireAsRequested(found, topic))
-                        : CompletableFuture.completedFuture(AdminReplies.listing(result)));
+                        : CompletableFuture.completedFuture(AdminProtoConverter.listing(result)));
     }
 
     /**
      * Throws if the topic differs from the requested one, because the lost response may also have been
      * TOPIC_ALREADY_EXISTS.
      */
-    private static TopicListing requireAsRequested(TopicListing found, NewTopic asked) {
-        if ((asked.partitionCount() > 0 && asked.partitionCount() != found.partitionCount())
-                || (asked.replicationFactor() > 0 && asked.replicationFactor() != found.replicationFactor())) {
+    private static TopicListing requireAsRequested(TopicListing found, NewTopic requested) {
+        if ((requested.partitionCount() > 0 && requested.partitionCount() != found.partitionCount())
+                || (requested.replicationFactor() > 0 && requested.replicationFactor() != found.replicationFactor())) {
             throw new LograftException(
                     ErrorCode.TOPIC_ALREADY_EXISTS,
                     "topic " + found.name() + " exists, with other partitions or replicas");
@@ -78,7 +78,7 @@ final class TopicAdminCalls {
 
     /** Completes with true on success, and with false on this error code. Other failures are propagated. */
     private static CompletableFuture<Boolean> isDone(CompletableFuture<?> call, ErrorCode refusal) {
-        return call.thenApply(answer -> true)
+        return call.thenApply(response -> true)
                 .exceptionallyCompose(failure ->
                         FutureErrors.unwrap(failure) instanceof LograftException refused && refused.code() == refusal
                                 ? CompletableFuture.completedFuture(false)
@@ -117,7 +117,7 @@ final class TopicAdminCalls {
         ClientRpcSender.Request<DeleteTopicsRequest, DeleteTopicsResponse> rpc = new ClientRpcSender.Request<>(
                 AdminServiceGrpc.getDeleteTopicsMethod(),
                 request,
-                reply -> AdminReplies.firstFailure(reply.getResultsList()),
+                reply -> AdminProtoConverter.firstFailure(reply.getResultsList()),
                 ErrorCode.UNKNOWN_TOPIC);
         return calls.call(rpc, reply -> null);
     }
@@ -130,8 +130,8 @@ final class TopicAdminCalls {
         ClientRpcSender.Request<AddPartitionsRequest, AddPartitionsResponse> rpc = new ClientRpcSender.Request<>(
                 AdminServiceGrpc.getAddPartitionsMethod(),
                 request,
-                reply -> AdminReplies.firstFailure(List.of(reply.getResult())));
-        return join(calls.call(rpc, reply -> AdminReplies.listing(reply.getResult())));
+                reply -> AdminProtoConverter.firstFailure(List.of(reply.getResult())));
+        return join(calls.call(rpc, reply -> AdminProtoConverter.listing(reply.getResult())));
     }
 
     TopicListing alterTopic(String name, Map<String, String> set, Collection<String> remove) {
@@ -143,15 +143,15 @@ final class TopicAdminCalls {
         ClientRpcSender.Request<AlterTopicRequest, AlterTopicResponse> rpc = new ClientRpcSender.Request<>(
                 AdminServiceGrpc.getAlterTopicMethod(),
                 request,
-                reply -> AdminReplies.firstFailure(List.of(reply.getResult())));
-        return join(calls.call(rpc, reply -> AdminReplies.listing(reply.getResult())));
+                reply -> AdminProtoConverter.firstFailure(List.of(reply.getResult())));
+        return join(calls.call(rpc, reply -> AdminProtoConverter.listing(reply.getResult())));
     }
 
     Map<TopicPartition, Long> deleteRecords(Map<TopicPartition, Long> beforeOffsets) {
-        DeleteRecordsRequest request = AdminReplies.deletion(beforeOffsets, DELETION_ATTEMPT_MS);
+        DeleteRecordsRequest request = AdminProtoConverter.deletion(beforeOffsets, DELETION_ATTEMPT_MS);
         ClientRpcSender.Request<DeleteRecordsRequest, DeleteRecordsResponse> rpc = new ClientRpcSender.Request<>(
-                AdminServiceGrpc.getDeleteRecordsMethod(), request, AdminReplies::firstFailure);
-        return join(calls.call(rpc, AdminReplies::logStarts));
+                AdminServiceGrpc.getDeleteRecordsMethod(), request, AdminProtoConverter::firstFailure);
+        return join(calls.call(rpc, AdminProtoConverter::logStarts));
     }
 
     CompletableFuture<List<LeaderElection>> electLeaders(
@@ -176,7 +176,7 @@ final class TopicAdminCalls {
                                                 == ErrorCode.ELECTION_NOT_NEEDED
                                 ? result.toBuilder().clearFailure().build()
                                 : result)
-                        .map(AdminReplies::election)
+                        .map(AdminProtoConverter::election)
                         .toList());
     }
 
@@ -184,7 +184,7 @@ final class TopicAdminCalls {
         return calls.call(
                 idempotent(MetadataServiceGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance()),
                 reply -> reply.getTopicsList().stream()
-                        .map(AdminReplies::listing)
+                        .map(AdminProtoConverter::listing)
                         .sorted(Comparator.comparing(TopicListing::name))
                         .toList());
     }
@@ -205,6 +205,7 @@ final class TopicAdminCalls {
 
     private CompletableFuture<List<TopicDescription>> describe(DescribeTopicsRequest.Builder question) {
         return calls.call(
-                idempotent(MetadataServiceGrpc.getDescribeTopicsMethod(), question.build()), AdminReplies::topics);
+                idempotent(MetadataServiceGrpc.getDescribeTopicsMethod(), question.build()),
+                AdminProtoConverter::topics);
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.client;
 
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.PartitionLeaderRpc;
 import io.lograft.client.transport.Session;
@@ -64,12 +64,13 @@ public final class TransactionAdmin {
 
     private List<TransactionDescription> list(ListTransactionsRequest request) {
         Map<String, TransactionDescription> found = new TreeMap<>();
-        Map<Integer, ListTransactionsResponse> answers = awaitResponse(session.calls()
+        Map<Integer, ListTransactionsResponse> responses = awaitResponse(session.calls()
                 .everyBroker(
                         AdminCalls.idempotent(TransactionServiceGrpc.getListTransactionsMethod(), request), timeoutMs));
-        ClusterView view = view();
-        answers.values()
-                .forEach(answer -> answer.getTransactionsList()
+        ClientMetadataSnapshot view = view();
+        responses
+                .values()
+                .forEach(response -> response.getTransactionsList()
                         .forEach(status ->
                                 found.put(status.getHandle().getTransactionalId(), description(status, view))));
         return List.copyOf(found.values());
@@ -113,15 +114,15 @@ public final class TransactionAdmin {
     public List<TransactionDescription.InPartition> openIn(TopicPartition partition) {
         new BlockingOffsetLookup(session, timeoutMs).checkExists(partition);
         PartitionLeaderRpc<ListOpenTransactionsRequest, ListOpenTransactionsResponse, ListOpenTransactionsResponse>
-                question = new PartitionLeaderRpc<>(
+                rpc = new PartitionLeaderRpc<>(
                         TransactionServiceGrpc.getListOpenTransactionsMethod(),
-                        (view, asked) -> ListOpenTransactionsRequest.newBuilder()
+                        (view, requested) -> ListOpenTransactionsRequest.newBuilder()
                                 .setTopicId(WireBytes.topicId(
                                         view.topics().get(partition.topic()).id()))
                                 .setPartition(partition.partition())
                                 .build(),
                         response -> List.of(new ClientRpcSender.Reply<>(response, null)));
-        return awaitResponse(session.calls().leadersOfAll(List.of(partition), question, RetryRule.ONCE, timeoutMs))
+        return awaitResponse(session.calls().leadersOfAll(List.of(partition), rpc, ClientRetryPolicy.ONCE, timeoutMs))
                 .get(partition)
                 .getTransactionsList()
                 .stream()
@@ -142,10 +143,10 @@ public final class TransactionAdmin {
         ClientRpcSender.Request<DescribeGroupsRequest, DescribeGroupsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getDescribeGroupsMethod(),
                 DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
-                answer -> answer.getGroups(0).hasFailure()
-                        ? ErrorCodes.read(answer.getGroups(0).getFailure())
+                response -> response.getGroups(0).hasFailure()
+                        ? ErrorCodes.read(response.getGroups(0).getFailure())
                         : null);
-        ClusterView view = view();
+        ClientMetadataSnapshot view = view();
         return awaitResponse(CoordinatorClient.ofGroup(session, groupId).callAsAdmin(rpc, timeoutMs))
                 .getGroups(0)
                 .getPendingList()
@@ -163,7 +164,7 @@ public final class TransactionAdmin {
                 .callWithRetries(method, request, timeoutMs));
     }
 
-    private ClusterView view() {
+    private ClientMetadataSnapshot view() {
         return awaitResponse(session.metadata().await(view -> !view.isEmpty(), timeoutMs));
     }
 
@@ -175,7 +176,7 @@ public final class TransactionAdmin {
         return reply.response();
     }
 
-    private static TransactionDescription description(TransactionStatus status, ClusterView view) {
+    private static TransactionDescription description(TransactionStatus status, ClientMetadataSnapshot view) {
         return new TransactionDescription(
                 status.getHandle().getTransactionalId(),
                 status.getState(),
@@ -192,7 +193,7 @@ public final class TransactionAdmin {
     }
 
     /** Leaves out the partitions of deleted topics. */
-    private static List<TopicPartition> named(List<TopicPartitions> partitions, ClusterView view) {
+    private static List<TopicPartition> named(List<TopicPartitions> partitions, ClientMetadataSnapshot view) {
         return WirePartitions.of(partitions).stream()
                 .flatMap(id ->
                         view.topic(id.topic()).map(topic -> new TopicPartition(topic.name(), id.partition())).stream())

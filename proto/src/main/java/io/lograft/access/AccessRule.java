@@ -52,10 +52,12 @@ public record AccessRule(
     }
 
     /** Returns true if the rule's resource pattern matches this resource. */
-    public boolean isAbout(Resource asked) {
+    public boolean isAbout(Resource requested) {
         String name = resource.name();
-        return resource.type() == asked.type()
-                && (isPrefix ? asked.name().startsWith(name) : (name.equals(Names.ANY) || name.equals(asked.name())));
+        return resource.type() == requested.type()
+                && (isPrefix
+                        ? requested.name().startsWith(name)
+                        : (name.equals(Names.ANY) || name.equals(requested.name())));
     }
 
     /** Returns the resource pattern in the syntax of {@link #allow}. */

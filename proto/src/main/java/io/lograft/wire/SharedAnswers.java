@@ -38,8 +38,8 @@ public final class SharedAnswers<A> implements MethodDescriptor.Marshaller<A> {
     }
 
     @Override
-    public InputStream stream(A answer) {
-        return usual.stream(answer);
+    public InputStream stream(A response) {
+        return usual.stream(response);
     }
 
     @Override

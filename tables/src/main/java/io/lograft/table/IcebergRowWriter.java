@@ -1,13 +1,13 @@
 package io.lograft.table;
 
 import io.lograft.record.RecordHeader;
-import io.lograft.table.column.ColumnMapping;
-import io.lograft.table.column.RecordColumns;
+import io.lograft.table.column.IcebergColumnMapping;
+import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.column.TableRowCellLimiter;
 import io.lograft.table.column.TableValueType;
 import io.lograft.table.decode.DecodedTableRow;
 import io.lograft.table.decode.TableValueDecoder;
-import io.lograft.table.lake.DailyParquetWriter;
+import io.lograft.table.lake.DayPartitionParquetWriter;
 import io.lograft.table.lake.IcebergTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,11 +39,12 @@ final class IcebergRowWriter {
     private final Instant now;
 
     /** The mappings for the table's current schema. Empty for a type that would add too many columns. */
-    private final IdentityHashMap<TableValueType.Struct, Optional<ColumnMapping>> mappings = new IdentityHashMap<>();
+    private final IdentityHashMap<TableValueType.Struct, Optional<IcebergColumnMapping>> mappings =
+            new IdentityHashMap<>();
 
     private GenericRecord emptyRow;
     private GenericRecord emptyHeader;
-    private DailyParquetWriter writer;
+    private DayPartitionParquetWriter writer;
     private long errorRows;
 
     IcebergRowWriter(IcebergTable table, TableValueDecoder decoding, Instant now) {
@@ -55,14 +56,14 @@ final class IcebergRowWriter {
 
     private void useSchema() {
         Schema schema = table.schema();
-        for (Types.NestedField column : RecordColumns.SCHEMA.columns()) {
+        for (Types.NestedField column : IcebergMetadataColumns.SCHEMA.columns()) {
             if (schema.findField(column.name()) == null) {
                 throw new IllegalStateException("the table's column " + column.name() + " was dropped or renamed");
             }
         }
         mappings.clear();
         emptyRow = GenericRecord.create(schema);
-        emptyHeader = GenericRecord.create(schema.findType(RecordColumns.HEADERS)
+        emptyHeader = GenericRecord.create(schema.findType(IcebergMetadataColumns.HEADERS)
                 .asListType()
                 .elementType()
                 .asStructType());
@@ -89,15 +90,15 @@ final class IcebergRowWriter {
 
     private GenericRecord rowOf(TableRecordBuffer.Entry record) throws IOException {
         GenericRecord row = record.value() == null ? emptyRow.copy() : withValue(record);
-        row.setField(RecordColumns.PARTITION, record.partition());
-        row.setField(RecordColumns.OFFSET, record.offset());
-        row.setField(RecordColumns.EPOCH, record.epoch());
+        row.setField(IcebergMetadataColumns.PARTITION, record.partition());
+        row.setField(IcebergMetadataColumns.OFFSET, record.offset());
+        row.setField(IcebergMetadataColumns.EPOCH, record.epoch());
         row.setField(
-                RecordColumns.TIMESTAMP,
+                IcebergMetadataColumns.TIMESTAMP,
                 record.hasTimestamp() ? DateTimeUtil.timestamptzFromMicros(record.timestampMs() * 1_000) : null);
-        row.setField(RecordColumns.KEY, wrapped(record.key()));
-        row.setField(RecordColumns.HEADERS, headersOf(record));
-        row.setField(RecordColumns.TOMBSTONE, record.value() == null);
+        row.setField(IcebergMetadataColumns.KEY, wrapped(record.key()));
+        row.setField(IcebergMetadataColumns.HEADERS, headersOf(record));
+        row.setField(IcebergMetadataColumns.TOMBSTONE, record.value() == null);
         return row;
     }
 
@@ -107,12 +108,12 @@ final class IcebergRowWriter {
             case TableValueDecoder.Undecodable bad -> withError(record, bad.reason());
             case TableValueDecoder.Decodable good -> withColumns(record, good.value());
         };
-        row.setField(RecordColumns.SCHEMA_ID, outcome.schemaId());
+        row.setField(IcebergMetadataColumns.SCHEMA_ID, outcome.schemaId());
         return row;
     }
 
     private GenericRecord withColumns(TableRecordBuffer.Entry record, DecodedTableRow value) throws IOException {
-        Optional<ColumnMapping> mapping = mappingOf(value.columns());
+        Optional<IcebergColumnMapping> mapping = mappingOf(value.columns());
         if (mapping.isEmpty()) {
             return withError(record, "its schema would give the table more than " + COLUMNS_MAX + " columns");
         }
@@ -126,14 +127,14 @@ final class IcebergRowWriter {
     private GenericRecord withError(TableRecordBuffer.Entry record, String reason) {
         errorRows++;
         GenericRecord row = emptyRow.copy();
-        row.setField(RecordColumns.ERROR, reason);
-        row.setField(RecordColumns.RAW, wrapped(record.value()));
+        row.setField(IcebergMetadataColumns.ERROR, reason);
+        row.setField(IcebergMetadataColumns.RAW, wrapped(record.value()));
         return row;
     }
 
-    private Optional<ColumnMapping> mappingOf(TableValueType.Struct shape) throws IOException {
+    private Optional<IcebergColumnMapping> mappingOf(TableValueType.Struct shape) throws IOException {
         if (!mappings.containsKey(shape)) {
-            Optional<ColumnMapping> mapping = map(shape);
+            Optional<IcebergColumnMapping> mapping = map(shape);
             if (mappings.size() == MAPPINGS_MAX) {
                 mappings.clear();
             }
@@ -142,8 +143,8 @@ final class IcebergRowWriter {
         return mappings.get(shape);
     }
 
-    private Optional<ColumnMapping> map(TableValueType.Struct shape) throws IOException {
-        ColumnMapping mapping = new ColumnMapping(table.schema(), shape);
+    private Optional<IcebergColumnMapping> map(TableValueType.Struct shape) throws IOException {
+        IcebergColumnMapping mapping = new IcebergColumnMapping(table.schema(), shape);
         if (mapping.changes().isEmpty()) {
             return Optional.of(mapping);
         }
@@ -153,7 +154,7 @@ final class IcebergRowWriter {
         writer.endFile();
         table.change(mapping.changes());
         useSchema();
-        return Optional.of(new ColumnMapping(table.schema(), shape));
+        return Optional.of(new IcebergColumnMapping(table.schema(), shape));
     }
 
     private List<GenericRecord> headersOf(TableRecordBuffer.Entry record) {

@@ -24,10 +24,14 @@ final class TableBackfillProgress implements AutoCloseable {
         this.err = err;
     }
 
-    void show(Collection<TableTask> tasks) {
-        long total = tasks.stream().mapToLong(TableTask::backlog).sum();
+    void show(Collection<IcebergTableWriterTask> tasks) {
+        long total = tasks.stream().mapToLong(IcebergTableWriterTask::backlog).sum();
         long done = Math.max(
-                0, total - tasks.stream().mapToLong(TableTask::backlogLeft).sum());
+                0,
+                total
+                        - tasks.stream()
+                                .mapToLong(IcebergTableWriterTask::backlogLeft)
+                                .sum());
         long nowNs = System.nanoTime();
         if (progress == null && done < total) {
             progress = ProgressPrinter.ofRecords("backfill", total, err);

@@ -11,6 +11,6 @@ public final class TableMain {
 
     public static void main(String[] args) {
         IcebergLogSilencer.silence();
-        Main.runAndExit(args, TableWorker::run);
+        Main.runAndExit(args, IcebergTableWorker::run);
     }
 }

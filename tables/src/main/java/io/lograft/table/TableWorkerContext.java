@@ -2,17 +2,17 @@ package io.lograft.table;
 
 import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.broker.remote.store.S3SettingNames;
-import io.lograft.broker.schema.SchemaFinder;
+import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.table.IcebergExportJob;
+import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableDestination;
 import io.lograft.client.Lograft;
+import io.lograft.table.lake.IcebergRestCatalogClient;
 import io.lograft.table.lake.IcebergTableCatalog;
 import io.lograft.table.lake.LocalTableFileStore;
 import io.lograft.table.lake.PathIcebergCatalog;
-import io.lograft.table.lake.RestCatalogClient;
 import io.lograft.table.lake.S3TableFileStore;
 import io.lograft.table.lake.TableFileStore;
 import java.io.IOException;
@@ -32,9 +32,9 @@ import java.util.stream.Collectors;
  * @param warnings takes lines for the person who runs the worker, from any thread
  */
 record TableWorkerContext(
-        IcebergExportJob job,
+        IcebergExportParameters job,
         Lograft cluster,
-        SchemaFinder registry,
+        ParsedSchemaFetcher registry,
         TableFileStore store,
         Map<String, String> catalogConfig,
         TableWorkerMemoryBudget memory,
@@ -42,7 +42,7 @@ record TableWorkerContext(
         implements AutoCloseable {
 
     /** Creates the context, and throws if an option is invalid. */
-    static TableWorkerContext of(IcebergExportJob job, CliContext context, Lograft cluster) throws IOException {
+    static TableWorkerContext of(IcebergExportParameters job, CliContext context, Lograft cluster) throws IOException {
         TableFileStore store = storeOf(job);
         Map<String, String> catalogConfig = job.catalogConfig().isPresent()
                 ? catalogConfig(job.catalogConfig().get())
@@ -53,8 +53,9 @@ record TableWorkerContext(
                 cluster,
                 job.registry()
                         .externalRegistry(context, cluster)
-                        .map(SchemaFinder::of)
-                        .orElseGet(() -> SchemaFinder.builtIn(cluster.admin().schemas())),
+                        .map(ParsedSchemaFetcher::of)
+                        .orElseGet(() ->
+                                ParsedSchemaFetcher.builtIn(cluster.admin().schemas())),
                 store,
                 catalogConfig,
                 new TableWorkerMemoryBudget(
@@ -62,12 +63,12 @@ record TableWorkerContext(
                 line -> context.err().println("warning: " + TerminalEscaper.escapeLine(line)));
     }
 
-    private static TableFileStore storeOf(IcebergExportJob job) {
+    private static TableFileStore storeOf(IcebergExportParameters job) {
         Optional<String> url = job.destination().url();
         if (url.isPresent() && url.get().startsWith(IcebergTableDestination.FILE)) {
             return new LocalTableFileStore();
         }
-        IcebergExportJob.Bucket bucket = job.bucket();
+        IcebergExportParameters.Bucket bucket = job.bucket();
         S3ConnectionSettings access = new S3ConnectionSettings(
                         bucket.endpoint(), bucket.region(), Optional.of(bucket.credentials()))
                 .withNames(new S3SettingNames("--to", "--s3-"));
@@ -97,7 +98,7 @@ record TableWorkerContext(
     IcebergTableCatalog catalogOf(String topic) {
         IcebergTableDestination destination = job.destination();
         return destination.catalog().isPresent()
-                ? new RestCatalogClient(store, destination, topic, catalogConfig)
+                ? new IcebergRestCatalogClient(store, destination, topic, catalogConfig)
                 : new PathIcebergCatalog(store, destination.nameOf(topic));
     }
 

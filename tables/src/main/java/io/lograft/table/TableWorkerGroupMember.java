@@ -1,6 +1,6 @@
 package io.lograft.table;
 
-import io.lograft.cli.table.IcebergExportJob;
+import io.lograft.cli.table.IcebergExportParameters;
 import io.lograft.cli.table.IcebergTableStatus;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
@@ -31,11 +31,11 @@ final class TableWorkerGroupMember implements AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Consumer member;
-    private final Map<String, TableReport> published = new HashMap<>();
+    private final Map<String, IcebergTableTaskReport> published = new HashMap<>();
     private Optional<LograftException> failure = Optional.empty();
     private long retryAtNs = System.nanoTime();
 
-    TableWorkerGroupMember(Lograft cluster, IcebergExportJob job) {
+    TableWorkerGroupMember(Lograft cluster, IcebergExportParameters job) {
         member = cluster.consumer(
                 job.group(),
                 ConsumerOptions.builder()
@@ -63,7 +63,7 @@ final class TableWorkerGroupMember implements AutoCloseable {
     }
 
     /** Commits the report to the group. Returns false if it is not stored yet, and the call must be repeated. */
-    boolean publish(String topic, TableReport report) {
+    boolean publish(String topic, IcebergTableTaskReport report) {
         if (!report.equals(published.get(topic)) && System.nanoTime() - retryAtNs >= 0) {
             try {
                 member.commit(offsetsOf(topic, report));
@@ -83,7 +83,7 @@ final class TableWorkerGroupMember implements AutoCloseable {
     }
 
     /** While the table cannot be read, the group keeps its offsets, and the lag grows. */
-    private Map<TopicPartition, OffsetAndMetadata> offsetsOf(String topic, TableReport report) {
+    private Map<TopicPartition, OffsetAndMetadata> offsetsOf(String topic, IcebergTableTaskReport report) {
         List<TopicPartition> partitions = member.partitionsOf(topic);
         Map<TopicPartition, OffsetAndMetadata> former =
                 report.marks().isEmpty() ? member.committed(Set.copyOf(partitions)) : Map.of();

@@ -1,7 +1,7 @@
 package io.lograft.table;
 
 import com.google.gson.JsonObject;
-import io.lograft.broker.schema.SchemaFinder;
+import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
@@ -67,7 +67,7 @@ final class TableRig {
 
     List<DataFile> commit() throws IOException {
         IcebergTable table = lake.load();
-        TableValueDecoder decoding = new TableValueDecoder(SchemaFinder.of(this::answer), "orders", subject);
+        TableValueDecoder decoding = new TableValueDecoder(ParsedSchemaFetcher.of(this::answer), "orders", subject);
         List<DataFile> files = new IcebergRowWriter(table, decoding, TestLake.NOW).write(round);
         round = new TableRecordBuffer();
         table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);

@@ -3,9 +3,9 @@ package io.lograft.bench.cases;
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchWait;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
@@ -31,7 +31,7 @@ final class BrokerFailureBenchmarks {
             Map.of("balance.dead.after.ms", "5000", "balance.disk.max.percent", "100"));
 
     private static final FixedRateLoad.Workload WORKLOAD =
-            new FixedRateLoad.Workload(1_000, BenchPayload.SMALL, LoadDriver.Batching.DEFAULT);
+            new FixedRateLoad.Workload(1_000, BenchPayload.SMALL, BenchClientAdapter.Batching.DEFAULT);
     private static final AtomicInteger SLOW_DISKS = new AtomicInteger();
 
     private interface Fault {
@@ -127,7 +127,7 @@ final class BrokerFailureBenchmarks {
                 trial,
                 topic,
                 new FixedRateLoad.Workload(
-                        options.number("RATE", 5_000), BenchPayload.SMALL, LoadDriver.Batching.NO_LINGER));
+                        options.number("RATE", 5_000), BenchPayload.SMALL, BenchClientAdapter.Batching.NO_LINGER));
         Thread.sleep(options.time(options.number("LEAD", 20)));
         FixedRateLoad.Latencies before =
                 measureWithoutLoss(load, () -> Thread.sleep(options.time(options.number("WINDOW", 10))));

@@ -2,9 +2,9 @@ package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.run.BenchOptions;
 import io.lograft.bench.run.BenchTrial;
@@ -44,7 +44,7 @@ final class BrokerStartupBenchmarks {
                 trial,
                 topic,
                 new FixedRateLoad.Workload(
-                        options.number("RATE", 5_000), BenchPayload.KIB, LoadDriver.Batching.DEFAULT));
+                        options.number("RATE", 5_000), BenchPayload.KIB, BenchClientAdapter.Batching.DEFAULT));
         Thread.sleep(options.time(options.number("LOAD_S", 15)));
         brokers.kill(1);
         trial.time("all leaders answer after kill -9", brokers::repair);

@@ -3,9 +3,9 @@ package io.lograft.bench.cases;
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchWait;
 import io.lograft.bench.cluster.LograftBenchCluster;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.KafkaLoadDriver;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.run.BenchTrial;
@@ -45,7 +45,7 @@ final class FeatureBenchmarks {
         long timeNs = trial.options().time(5).toNanos();
         List<Callable<Void>> workers = new ArrayList<>();
         while (workers.size() < trial.options().number("WORKERS", 3)) {
-            LoadDriver.Reader worker = trial.closeAtEnd(trial.driver().worker(topic, queue));
+            BenchClientAdapter.Reader worker = trial.closeAtEnd(trial.driver().worker(topic, queue));
             workers.add(() -> {
                 while (taken.get() < count && (firstNs.get() == 0 || System.nanoTime() - firstNs.get() < timeNs)) {
                     worker.poll(value -> {
@@ -96,8 +96,8 @@ final class FeatureBenchmarks {
         String topic = "backlog";
         if (!source.topics().names().contains(topic)) {
             source.topics().create(topic, ThroughputBenchmarks.PARTITIONS, Map.of());
-            LoadDriver.Batching batching =
-                    LoadDriver.Batching.LARGE.with(trial.options().text("CODEC", "lz4"));
+            BenchClientAdapter.Batching batching =
+                    BenchClientAdapter.Batching.LARGE.with(trial.options().text("CODEC", "lz4"));
             MaxThroughputLoad.write(
                     trial.closeAtEnd(new KafkaLoadDriver(addresses).writer(topic, batching)),
                     BenchPayload.SMALL::value,

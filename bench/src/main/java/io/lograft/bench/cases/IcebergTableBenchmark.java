@@ -2,7 +2,7 @@ package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.cluster.ProcessUsage;
-import io.lograft.bench.load.LoadDriver;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.run.BenchTrial;
@@ -81,7 +81,7 @@ final class IcebergTableBenchmark {
         Random random = new Random(1);
         AtomicLong bytes = new AtomicLong();
         MaxThroughputLoad.write(
-                trial.closeAtEnd(trial.driver().writer(topic, LoadDriver.Batching.LARGE)),
+                trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.LARGE)),
                 number -> {
                     byte[] value = order(random, number);
                     bytes.addAndGet(value.length);

@@ -2,9 +2,9 @@ package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.report.BenchSample;
 import io.lograft.bench.run.BenchTrial;
 import java.io.IOException;
@@ -22,14 +22,19 @@ final class LatencyBenchmarks {
         String topic = trial.newTopic(ThroughputBenchmarks.PARTITIONS, Map.of());
         steady(
                 trial,
-                start(trial, topic, new FixedRateLoad.Workload(rate, BenchPayload.KIB, LoadDriver.Batching.LARGE)),
+                start(
+                        trial,
+                        topic,
+                        new FixedRateLoad.Workload(rate, BenchPayload.KIB, BenchClientAdapter.Batching.LARGE)),
                 3);
     }
 
     static void keyed(BenchTrial trial, int rate, int partitions) throws Exception {
         String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
-        FixedRateLoad load =
-                start(trial, topic, new FixedRateLoad.Workload(rate, BenchPayload.SMALL, LoadDriver.Batching.DEFAULT));
+        FixedRateLoad load = start(
+                trial,
+                topic,
+                new FixedRateLoad.Workload(rate, BenchPayload.SMALL, BenchClientAdapter.Batching.DEFAULT));
         steady(trial, load, trial.options().number("WINDOW", 6));
     }
 
@@ -40,8 +45,10 @@ final class LatencyBenchmarks {
     static void counts(BenchTrial trial, int partitions) throws Exception {
         String topic = trial.sharedTopic(partitions, Map.of(), name -> {});
         int rate = trial.options().number("RATE", 2_000);
-        FixedRateLoad load =
-                start(trial, topic, new FixedRateLoad.Workload(rate, BenchPayload.KIB, LoadDriver.Batching.NO_LINGER));
+        FixedRateLoad load = start(
+                trial,
+                topic,
+                new FixedRateLoad.Workload(rate, BenchPayload.KIB, BenchClientAdapter.Batching.NO_LINGER));
         double batchesBefore = trial.lograft().metric("lograft_commit_seconds_count");
         Map<String, Double> before = counters(trial.lograft());
         steady(trial, load, trial.options().number("WINDOW", 8));

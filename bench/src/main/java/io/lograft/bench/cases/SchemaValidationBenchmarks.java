@@ -1,8 +1,8 @@
 package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
@@ -46,7 +46,8 @@ final class SchemaValidationBenchmarks {
         order.putLong(0).put((byte) 6);
         Stream.of("item-0000001", "item-0000002", "item-000003").forEach(item -> putText(order, item));
         BenchPayload payload = BenchPayload.repeating(order.put((byte) 0).array());
-        LoadDriver.Writer writer = trial.closeAtEnd(trial.driver().writer(topic, LoadDriver.Batching.LARGE));
+        BenchClientAdapter.Writer writer =
+                trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.LARGE));
         int count = trial.options().scaled(trial.options().number("RECORDS", 2_000_000));
         trial.meter(() -> MaxThroughputLoad.write(writer, payload::value, count, Duration.ofDays(1)));
     }

@@ -3,9 +3,9 @@ package io.lograft.bench.cases;
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.run.BenchTrial;
@@ -32,8 +32,8 @@ final class ThroughputBenchmarks {
 
     static void write(BenchTrial trial, BenchPayload payload, String codec) throws Exception {
         String topic = trial.newTopic(PARTITIONS, Map.of());
-        LoadDriver.Writer writer =
-                trial.closeAtEnd(trial.driver().writer(topic, LoadDriver.Batching.LARGE.with(codec)));
+        BenchClientAdapter.Writer writer =
+                trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.LARGE.with(codec)));
         writer.sendAndWait(payload.value(0));
         trial.meter(() -> MaxThroughputLoad.write(
                 writer,
@@ -58,7 +58,8 @@ final class ThroughputBenchmarks {
         for (int pass = 0; pass < passes; pass++) {
             List<Callable<Void>> together = new ArrayList<>();
             for (int group = 0; group < groups; group++) {
-                LoadDriver.Reader reader = trial.closeAtEnd(trial.driver().replay(topic, trial.newName()));
+                BenchClientAdapter.Reader reader =
+                        trial.closeAtEnd(trial.driver().replay(topic, trial.newName()));
                 together.add(() -> {
                     MaxThroughputLoad.read(reader, count);
                     return null;
@@ -78,7 +79,8 @@ final class ThroughputBenchmarks {
     static void endure(BenchTrial trial) throws Exception {
         String topic = trial.sharedTopic(
                 PARTITIONS, Map.of("segment.bytes", "134217728", "retention.bytes", "268435456"), name -> {});
-        LoadDriver.Writer writer = trial.closeAtEnd(trial.driver().writer(topic, LoadDriver.Batching.LARGE));
+        BenchClientAdapter.Writer writer =
+                trial.closeAtEnd(trial.driver().writer(topic, BenchClientAdapter.Batching.LARGE));
         trial.meter(() -> MaxThroughputLoad.write(
                 writer,
                 BenchPayload.KIB::value,
@@ -105,7 +107,7 @@ final class ThroughputBenchmarks {
         FixedRateLoad probe = LatencyBenchmarks.start(
                 trial,
                 trial.newTopic(PARTITIONS, Map.of()),
-                new FixedRateLoad.Workload(20, BenchPayload.SMALL, LoadDriver.Batching.NO_LINGER));
+                new FixedRateLoad.Workload(20, BenchPayload.SMALL, BenchClientAdapter.Batching.NO_LINGER));
         Duration time = trial.options().time(trial.options().number("LOAD_S", 15));
         FixedRateLoad.Latencies latencies = probe.measure(
                 () -> trial.meter(() -> flood(producers, topic, time)), BrokerFailureBenchmarks.READ_TIMEOUT);

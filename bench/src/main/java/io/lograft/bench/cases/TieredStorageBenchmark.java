@@ -5,8 +5,8 @@ import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.cluster.BenchWait;
 import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
@@ -30,7 +30,7 @@ final class TieredStorageBenchmark {
         LograftBenchCluster brokers = trial.closeAtEnd(new LograftBenchCluster(
                 trial.workbench(), new BenchClusterSpec(3, BenchClusterSpec.Hardware.LOCAL, startStore(trial))));
         brokers.start();
-        LoadDriver driver = trial.closeAtEnd(new SdkLoadDriver(brokers.grpcAddresses()));
+        BenchClientAdapter driver = trial.closeAtEnd(new SdkLoadDriver(brokers.grpcAddresses()));
         int count = trial.options().scaled(trial.options().number("RECORDS", 1_000_000));
         // The second pass is warm, and its figures replace those of the first.
         for (String kind : List.of("local", "tiered", "local", "tiered")) {
@@ -55,7 +55,7 @@ final class TieredStorageBenchmark {
                 brokers.commandLine("topic", "alter", topic, "-c", "local.retention.ms=1");
                 BenchWait.await("no record is local", () -> total(brokers, topic, "localStart") >= count);
             }
-            try (LoadDriver.Reader reader = driver.replay(topic, trial.newName())) {
+            try (BenchClientAdapter.Reader reader = driver.replay(topic, trial.newName())) {
                 long startNs = System.nanoTime();
                 MaxThroughputLoad.read(reader, count);
                 trial.figure(kind + " reads: " + BenchSample.RATE, count * 1e6 / (System.nanoTime() - startNs));

@@ -27,8 +27,8 @@ public final class FixedRateLoad implements Closeable {
     /** A system has kept up if it delivers this share of a window's records within the window. */
     private static final double KEPT_UP_SHARE = 0.95;
 
-    private final LoadDriver.Writer writer;
-    private final LoadDriver.Reader reader;
+    private final BenchClientAdapter.Writer writer;
+    private final BenchClientAdapter.Reader reader;
     private final Workload workload;
     private final long startNs;
     private final List<Thread> threads;
@@ -37,7 +37,7 @@ public final class FixedRateLoad implements Closeable {
     private volatile boolean isClosed;
 
     /** The rate in records per second, the payload and the batching. */
-    public record Workload(int rate, BenchPayload payload, LoadDriver.Batching batching) {}
+    public record Workload(int rate, BenchPayload payload, BenchClientAdapter.Batching batching) {}
 
     /** The action that runs while latencies are measured. */
     public interface Phase {
@@ -72,7 +72,7 @@ public final class FixedRateLoad implements Closeable {
         }
     }
 
-    public FixedRateLoad(LoadDriver driver, String topic, Workload workload)
+    public FixedRateLoad(BenchClientAdapter driver, String topic, Workload workload)
             throws InterruptedException, ExecutionException {
         this.workload = workload;
         writer = driver.writer(topic, workload.batching());

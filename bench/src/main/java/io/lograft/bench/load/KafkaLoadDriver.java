@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Drives benchmark load through Kafka's Java client, against Kafka or Lograft brokers. */
-public final class KafkaLoadDriver implements LoadDriver {
+public final class KafkaLoadDriver implements BenchClientAdapter {
     private final String addresses;
 
     public KafkaLoadDriver(String addresses) {

@@ -18,7 +18,8 @@ public final class MaxThroughputLoad {
     private MaxThroughputLoad() {}
 
     /** Writes until the count or the time is reached, and returns the count once all records are acknowledged. */
-    public static long write(LoadDriver.Writer writer, LongFunction<byte[]> values, long countMax, Duration timeMax)
+    public static long write(
+            BenchClientAdapter.Writer writer, LongFunction<byte[]> values, long countMax, Duration timeMax)
             throws InterruptedException {
         Semaphore completions = new Semaphore(0);
         AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -43,15 +44,15 @@ public final class MaxThroughputLoad {
     }
 
     /** Writes so many records with a writer of its own. */
-    public static void fill(LoadDriver driver, String topic, BenchPayload payload, long count)
+    public static void fill(BenchClientAdapter driver, String topic, BenchPayload payload, long count)
             throws IOException, InterruptedException {
-        try (LoadDriver.Writer writer = driver.writer(topic, LoadDriver.Batching.LARGE)) {
+        try (BenchClientAdapter.Writer writer = driver.writer(topic, BenchClientAdapter.Batching.LARGE)) {
             write(writer, payload::value, count, Duration.ofDays(1));
         }
     }
 
     /** Reads until it has at least so many records. */
-    public static void read(LoadDriver.Reader reader, long count) throws InterruptedException {
+    public static void read(BenchClientAdapter.Reader reader, long count) throws InterruptedException {
         long[] read = {0};
         while (read[0] < count) {
             if (Thread.interrupted()) {

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Drives benchmark load through Lograft's Java SDK. To match Kafka's client, a producer's linger time applies to its
  * partitions together, and consumers copy each value.
  */
-public final class SdkLoadDriver implements LoadDriver {
+public final class SdkLoadDriver implements BenchClientAdapter {
     private static final ConsumerOptions FROM_START =
             ConsumerOptions.builder().offsetReset(OffsetReset.EARLIEST).build();
 

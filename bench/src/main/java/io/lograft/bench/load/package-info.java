@@ -1,2 +1,5 @@
-/** The benchmark's client libraries, each behind a {@code LoadDriver}, and the workloads that run on all of them. */
+/**
+ * The benchmark's client libraries, each behind a {@code BenchClientAdapter}, and the workloads that run on all of
+ * them.
+ */
 package io.lograft.bench.load;

@@ -53,7 +53,7 @@ public final class BenchDocsWriter {
                 "headlines",
                 "![Rates, CPU time and latency of Kafka and Lograft](docs/reference/benchmarks.svg)\n"
                         + BenchTableFormatter.legend(BenchPlotRenderer.headlines(results)) + "\n"
-                        + BenchHeadline.summary(results));
+                        + BenchHeadlineMetric.summary(results));
     }
 
     static String replace(String page, String name, String content) {

@@ -29,7 +29,7 @@ final class BenchPlotRenderer {
 
     /** A group of bars for each headline, with its own scale. A line goes from the minimum to the maximum. */
     static String headlines(BenchResults results) {
-        List<BenchHeadline> headlines = BenchHeadline.ALL;
+        List<BenchHeadlineMetric> headlines = BenchHeadlineMetric.ALL;
         BenchPlotRenderer plot = new BenchPlotRenderer(
                 "Lograft beside Kafka (less is better, unless it says otherwise)",
                 68 + GROUP_HEIGHT * Math.ceilDiv(headlines.size(), 2));
@@ -39,15 +39,15 @@ final class BenchPlotRenderer {
         return plot.end();
     }
 
-    private void bars(BenchResults results, BenchHeadline headline, int x, int top) {
+    private void bars(BenchResults results, BenchHeadlineMetric headline, int x, int top) {
         text(x, top, "start", headline.title());
-        List<Optional<MedianRange>> ranges = BenchTableFormatter.SYSTEMS.stream()
+        List<Optional<BenchMedianMinMax>> ranges = BenchTableFormatter.SYSTEMS.stream()
                 .map(system -> results.of(headline.caseName(), system, headline.figure()))
                 .toList();
         double unit = BAR_WIDTH_MAX
                 / ranges.stream()
                         .flatMap(Optional::stream)
-                        .mapToDouble(MedianRange::max)
+                        .mapToDouble(BenchMedianMinMax::max)
                         .filter(max -> max > 0)
                         .max()
                         .orElse(1);
@@ -58,10 +58,10 @@ final class BenchPlotRenderer {
                 text(x, y + 11, "start", marks);
                 continue;
             }
-            MedianRange range = ranges.get(i).get();
+            BenchMedianMinMax range = ranges.get(i).get();
             add("<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>", x, y, range.median() * unit, COLORS.get(i));
             add("<path d='M%.1f %dH%.1f' stroke='black'/>", x + range.min() * unit, y + 7, x + range.max() * unit);
-            text(x + 6 + range.max() * unit, y + 11, "start", MedianRange.format(range.median()) + marks);
+            text(x + 6 + range.max() * unit, y + 11, "start", BenchMedianMinMax.format(range.median()) + marks);
         }
     }
 

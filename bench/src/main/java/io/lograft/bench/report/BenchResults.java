@@ -71,8 +71,8 @@ public record BenchResults(List<BenchSample> samples) {
                 .toList();
     }
 
-    Optional<MedianRange> of(String caseName, String system, String figure) {
-        return MedianRange.of(samples.stream()
+    Optional<BenchMedianMinMax> of(String caseName, String system, String figure) {
+        return BenchMedianMinMax.of(samples.stream()
                 .filter(sample -> sample.caseName().equals(caseName)
                         && sample.system().equals(system)
                         && sample.figure().equals(figure))

@@ -39,7 +39,7 @@ public final class BenchTableFormatter {
                     }
                 }
                 cells.add(String.valueOf(ranges(results, caseName, figure)
-                        .mapToInt(MedianRange::rounds)
+                        .mapToInt(BenchMedianMinMax::rounds)
                         .min()
                         .orElse(0)));
                 table.append(row(cells));
@@ -83,11 +83,11 @@ public final class BenchTableFormatter {
         return results.of(caseName, BenchSample.KAFKA, figure)
                 .filter(kafka -> kafka.median() > 0)
                 .flatMap(kafka -> results.of(caseName, system, figure).map(own -> own.median() / kafka.median()))
-                .map(MedianRange::format)
+                .map(BenchMedianMinMax::format)
                 .orElse("");
     }
 
-    private static Stream<MedianRange> ranges(BenchResults results, String caseName, String figure) {
+    private static Stream<BenchMedianMinMax> ranges(BenchResults results, String caseName, String figure) {
         return SYSTEMS.stream().flatMap(system -> results.of(caseName, system, figure).stream());
     }
 

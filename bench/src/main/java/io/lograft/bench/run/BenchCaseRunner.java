@@ -3,10 +3,10 @@ package io.lograft.bench.run;
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.load.FixedRateLoad;
+import io.lograft.bench.report.BenchMedianMinMax;
 import io.lograft.bench.report.BenchResultFile;
 import io.lograft.bench.report.BenchResults;
 import io.lograft.bench.report.BenchSample;
-import io.lograft.bench.report.MedianRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,7 +150,7 @@ public final class BenchCaseRunner {
         }
         System.err.println(label
                 + trial.figures().entrySet().stream()
-                        .map(figure -> figure.getKey() + " " + MedianRange.format(figure.getValue()))
+                        .map(figure -> figure.getKey() + " " + BenchMedianMinMax.format(figure.getValue()))
                         .collect(Collectors.joining("; ")));
         return trial.figures();
     }

@@ -5,9 +5,9 @@ import io.lograft.bench.cluster.BenchEnvironment;
 import io.lograft.bench.cluster.BenchTopicAdmin;
 import io.lograft.bench.cluster.LograftBenchCluster;
 import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.load.KafkaLoadDriver;
-import io.lograft.bench.load.LoadDriver;
 import io.lograft.bench.load.SdkLoadDriver;
 import io.lograft.bench.report.BenchSample;
 import java.io.Closeable;
@@ -40,7 +40,7 @@ public final class BenchTrial {
     private final Map<String, Double> figures = new LinkedHashMap<>();
     private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
     private final Set<String> ownTopics = new HashSet<>();
-    private LoadDriver driver;
+    private BenchClientAdapter driver;
 
     /** Work whose cost is measured. It returns the number of its records. */
     public interface Work {
@@ -90,7 +90,7 @@ public final class BenchTrial {
         clusters.discard(contender);
     }
 
-    public LoadDriver driver() throws Exception {
+    public BenchClientAdapter driver() throws Exception {
         if (driver == null) {
             driver = closeAtEnd(
                     contender == BenchmarkedSystem.SDK

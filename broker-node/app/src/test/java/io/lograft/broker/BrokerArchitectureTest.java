@@ -35,10 +35,10 @@ final class BrokerArchitectureTest {
             "decide for the controller",
             type -> type.getName()
                     .matches(
-                            ".*\\.controller\\.(BrokerLiveness|VoterRules|StalledVoterMonitor|PreferredLeaderScheduler)(\\$.*)?"));
+                            ".*\\.controller\\.(BrokerLiveness|VoterChangeValidator|StalledVoterMonitor|PreferredLeaderScheduler)(\\$.*)?"));
 
     /** How a mirror's shell reaches its source. It stands beside the cores because they use its values. */
-    private static final String PORTS = ".*\\.mirror\\.SourceCluster";
+    private static final String PORTS = ".*\\.mirror\\.SourceClusterClient";
 
     private static final DescribedPredicate<JavaClass> VALUES = JavaClass.Predicates.resideInAnyPackage(
                     "io.lograft.model",
@@ -56,7 +56,7 @@ final class BrokerArchitectureTest {
                     "java.util.stream",
                     "java.util.zip")
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
-            .or(JavaClass.Predicates.simpleName("ReplicaSpec"))
+            .or(JavaClass.Predicates.simpleName("DesiredReplicaState"))
             .or(JavaClass.Predicates.equivalentTo(RequestFailedException.class))
             .or(HasName.Predicates.nameMatching(".*\\.report\\.Json(\\$.*)?"));
 
@@ -84,7 +84,9 @@ final class BrokerArchitectureTest {
                     "com.google.gson",
                     "java.security")));
 
-    /** So no schema can make a broker fetch a URL. The validator's own loader is closed in JsonValidator. */
+    /**
+     * So no schema can make a broker fetch a URL. The validator's own loader is closed in JsonSchemaDocumentValidator.
+     */
     @ArchTest
     static final ArchRule THE_FORMATS_OPEN_NOTHING = noClasses()
             .that()

@@ -2,8 +2,8 @@ package io.lograft.cli.broker;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
-import io.lograft.broker.app.config.MetadataConfig;
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.app.config.MetadataQuorumConfig;
+import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
@@ -62,7 +62,7 @@ final class BrokerDaemonStarter {
      *
      * @throws CliFailure if a port is taken, or the broker stops making progress
      */
-    int run(BrokerArguments arguments) throws IOException, InterruptedException {
+    int run(BrokerStartStopArguments arguments) throws IOException, InterruptedException {
         checkPorts();
         long position = Files.exists(output) ? Files.size(output) : 0;
         Process process = BrokerLauncher.start(arguments.withoutDaemon(), output, Set.of());
@@ -97,10 +97,11 @@ final class BrokerDaemonStarter {
             }
             if (when == Return.ONCE_OTHERS_ARE_NEEDED
                     && ReadyProbe.isTaken(local(config.network().grpc()))) {
-                String silent =
-                        ReadyProbe.state(local(config.network().http())).waits().contains(StartupWait.SECOND_BROKER)
-                                ? "a second broker of controller.quorum.bootstrap.servers"
-                                : unreachableVoters(config, ReadyProbe::isTaken);
+                String silent = ReadyProbe.state(local(config.network().http()))
+                                .waits()
+                                .contains(StartupWaitReason.SECOND_BROKER)
+                        ? "a second broker of controller.quorum.bootstrap.servers"
+                        : unreachableVoters(config, ReadyProbe::isTaken);
                 if (!silent.isEmpty()) {
                     err.println("note: the broker (process " + process.pid() + ", output in " + output + ") waits for "
                             + silent);
@@ -136,7 +137,7 @@ final class BrokerDaemonStarter {
      * does not.
      */
     static String statusMessage(ReadyProbe.Readiness state, String silentVoters) {
-        return state.waits().contains(StartupWait.ALL_VOTERS) && !silentVoters.isEmpty()
+        return state.waits().contains(StartupWaitReason.ALL_VOTERS) && !silentVoters.isEmpty()
                 ? "waiting for " + silentVoters + "; the voters of a new cluster start together"
                 : "the broker is still starting: " + state.text();
     }
@@ -172,9 +173,10 @@ final class BrokerDaemonStarter {
         return config.metadata().voters().stream()
                 .filter(voter -> !voter.broker().equals(config.brokerId()))
                 .filter(voter -> !isTaken.test(new InetSocketAddress(AddressText.bare(voter.host()), voter.grpcPort())))
-                .map(voter ->
-                        (voter.broker().equals(MetadataConfig.UNKNOWN_VOTER) ? "a broker" : "voter " + voter.broker())
-                                + " at " + AddressText.of(voter.host(), voter.grpcPort()))
+                .map(voter -> (voter.broker().equals(MetadataQuorumConfig.UNKNOWN_VOTER)
+                                ? "a broker"
+                                : "voter " + voter.broker())
+                        + " at " + AddressText.of(voter.host(), voter.grpcPort()))
                 .collect(Collectors.joining(" and "));
     }
 

@@ -6,16 +6,16 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.config.KafkaServerProperties;
 import io.lograft.broker.app.config.LoadedBrokerConfig;
-import io.lograft.broker.app.config.LocalMachine;
+import io.lograft.broker.app.config.LocalMachineProbe;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.disk.StartupErrorFormatter;
 import io.lograft.broker.app.listeners.InsecureListenerGuard;
 import io.lograft.broker.app.listeners.PortTakenException;
-import io.lograft.broker.app.logging.LoggingSettings;
+import io.lograft.broker.app.logging.LoggingSettingsApplier;
 import io.lograft.broker.app.logging.LoggingSetup;
 import io.lograft.broker.app.logging.StdoutFileRotator;
-import io.lograft.broker.app.member.BrokerRefusedException;
-import io.lograft.broker.app.process.ProcessState;
+import io.lograft.broker.app.member.RegistrationRefusedException;
+import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.broker.app.process.ThreadPoolSizing;
 import io.lograft.broker.host.LastDirectoryFailedException;
 import io.lograft.broker.report.Json;
@@ -76,7 +76,7 @@ public final class BrokerMain {
     }
 
     /** Runs a broker command that {@code Main} has parsed, and exits the JVM. */
-    static void runAndExit(BrokerArguments arguments) {
+    static void runAndExit(BrokerStartStopArguments arguments) {
         becomeBroker(main -> main.runReportingErrors(() -> main.runBrokerCommand(arguments)));
     }
 
@@ -110,7 +110,7 @@ public final class BrokerMain {
 
     /** Says why the process ends, and returns the exit status. */
     static int reportFatalError(Throwable broken, PrintStream err) {
-        if (broken instanceof BrokerRefusedException refused) {
+        if (broken instanceof RegistrationRefusedException refused) {
             err.println("error: " + oneLine(refused.getMessage()));
             return 1;
         }
@@ -160,9 +160,9 @@ public final class BrokerMain {
     }
 
     private int runBrokerCommand(List<String> args) throws ConfigException, IOException, InterruptedException {
-        BrokerArguments arguments;
+        BrokerStartStopArguments arguments;
         try {
-            arguments = BrokerArguments.parse(args);
+            arguments = BrokerStartStopArguments.parse(args);
         } catch (IllegalArgumentException e) {
             err.println("error: USAGE: " + e.getMessage());
             err.println("Try 'lograft broker start --help'.");
@@ -171,13 +171,14 @@ public final class BrokerMain {
         return runBrokerCommand(arguments);
     }
 
-    private int runBrokerCommand(BrokerArguments arguments) throws ConfigException, IOException, InterruptedException {
-        if (arguments.verb() == BrokerArguments.Verb.VERSION) {
+    private int runBrokerCommand(BrokerStartStopArguments arguments)
+            throws ConfigException, IOException, InterruptedException {
+        if (arguments.verb() == BrokerStartStopArguments.Verb.VERSION) {
             out.println("lograft " + BrokerNode.version());
             return 0;
         }
         LoadedBrokerConfig reading = ConfigLoader.read(arguments.configFile(), environment, arguments.sets());
-        return arguments.verb() == BrokerArguments.Verb.STOP
+        return arguments.verb() == BrokerStartStopArguments.Verb.STOP
                 ? stop(arguments, reading.config(), new BrokerDirectoryLayout(reading.config()))
                 : start(arguments, reading, Return.ONCE_READY);
     }
@@ -194,7 +195,8 @@ public final class BrokerMain {
             return 1;
         }
 
-        KafkaServerProperties file = KafkaServerProperties.read(kafka.file(), kafka.overrides(), LocalMachine.real());
+        KafkaServerProperties file =
+                KafkaServerProperties.read(kafka.file(), kafka.overrides(), LocalMachineProbe.real());
         LoadedBrokerConfig reading = ConfigLoader.read(file, environment);
         Map<String, String> read = new TreeMap<>(reading.changes());
         // The background process does not see the PLAINTEXT listener, so it gets the security mode that this process
@@ -206,12 +208,13 @@ public final class BrokerMain {
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();
         return start(
-                new BrokerArguments(BrokerArguments.Verb.START, Optional.empty(), sets, kafka.isDaemon(), false),
+                new BrokerStartStopArguments(
+                        BrokerStartStopArguments.Verb.START, Optional.empty(), sets, kafka.isDaemon(), false),
                 reading,
                 Return.ONCE_OTHERS_ARE_NEEDED);
     }
 
-    private int start(BrokerArguments arguments, LoadedBrokerConfig reading, Return when)
+    private int start(BrokerStartStopArguments arguments, LoadedBrokerConfig reading, Return when)
             throws ConfigException, IOException, InterruptedException {
         KafkaOptsVariable.applyToBroker(environment);
         BrokerConfig config = reading.config();
@@ -230,7 +233,7 @@ public final class BrokerMain {
             notes(reading).forEach(note -> err.println("note: " + note));
             return new BrokerDaemonStarter(config, directories.outputFile(), when, out, err).run(arguments);
         }
-        LoggingSettings.OF_PROCESS.use(
+        LoggingSettingsApplier.OF_PROCESS.use(
                 config.operations().loggingLevel(), config.operations().loggingFormat());
         logStartup(reading);
         listeners.writeMarkersAndLog();
@@ -307,7 +310,7 @@ public final class BrokerMain {
         stopped.countDown();
     }
 
-    private int stop(BrokerArguments arguments, BrokerConfig config, BrokerDirectoryLayout directories)
+    private int stop(BrokerStartStopArguments arguments, BrokerConfig config, BrokerDirectoryLayout directories)
             throws IOException, InterruptedException {
         Optional<ProcessHandle> found = directories.runningProcess();
         if (found.isEmpty()) {
@@ -318,7 +321,7 @@ public final class BrokerMain {
         }
         ProcessHandle process = found.get();
         process.destroy();
-        if (!new Deadline(STOP_MAX).until(() -> ProcessState.of(process) == ProcessState.ENDED, POLL_MS)) {
+        if (!new Deadline(STOP_MAX).until(() -> OsProcessState.of(process) == OsProcessState.ENDED, POLL_MS)) {
             return fail(
                     "REQUEST_TIMED_OUT",
                     "process " + process.pid() + " still runs after " + STOP_MAX.toSeconds()

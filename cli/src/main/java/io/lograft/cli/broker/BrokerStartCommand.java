@@ -48,8 +48,8 @@ public final class BrokerStartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BrokerMain.runAndExit(new BrokerArguments(
-                BrokerArguments.Verb.START,
+        BrokerMain.runAndExit(new BrokerStartStopArguments(
+                BrokerStartStopArguments.Verb.START,
                 Optional.ofNullable(configFile),
                 sets,
                 isDaemon,

@@ -33,10 +33,10 @@ public final class BrokerStopCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (CliContext.of(spec).namesCluster()) {
-            throw new CliFailure(CliFailure.USAGE, BrokerArguments.STOP_ASKS_NO_BROKER);
+            throw new CliFailure(CliFailure.USAGE, BrokerStartStopArguments.STOP_ASKS_NO_BROKER);
         }
-        BrokerMain.runAndExit(new BrokerArguments(
-                BrokerArguments.Verb.STOP,
+        BrokerMain.runAndExit(new BrokerStartStopArguments(
+                BrokerStartStopArguments.Verb.STOP,
                 Optional.ofNullable(configFile),
                 sets,
                 false,

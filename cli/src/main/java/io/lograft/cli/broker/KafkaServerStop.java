@@ -1,6 +1,6 @@
 package io.lograft.cli.broker;
 
-import io.lograft.broker.app.process.ProcessState;
+import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.local.ProcessTerminator;
@@ -54,7 +54,7 @@ final class KafkaServerStop {
         }
         Deadline deadline = new Deadline(STOP_MAX);
         for (ProcessHandle broker : brokers) {
-            if (!deadline.until(() -> ProcessState.of(broker) == ProcessState.ENDED, POLL_MS)) {
+            if (!deadline.until(() -> OsProcessState.of(broker) == OsProcessState.ENDED, POLL_MS)) {
                 err.println("error: REQUEST_TIMED_OUT: process " + broker.pid() + " still runs after "
                         + STOP_MAX.toSeconds() + " s; it is still shutting down");
                 return 1;

@@ -12,8 +12,8 @@ import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.remote.ObjectStoreFactory;
-import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ManifestPointerRecovery;
+import io.lograft.broker.remote.restore.RestoreBucketLister;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.cli.CliFailure;
@@ -152,7 +152,7 @@ public final class MetadataQuorumRestorer {
         try (ObjectStore store = ObjectStoreFactory.open(config.brokerId(), config.remote());
                 ExecutorService threads = Executors.newFixedThreadPool(READ_THREADS)) {
             var calls = new ThreadedAsyncObjectStore(store, threads, new ThreadedAsyncObjectStore.Counts());
-            BucketReader bucket = BucketReader.retrying(
+            RestoreBucketLister bucket = RestoreBucketLister.retrying(
                     calls,
                     pauseMs -> new CompletableFuture<Void>().completeOnTimeout(null, pauseMs, TimeUnit.MILLISECONDS));
             return Optional.of(ManifestPointerRecovery.of(image, bucket));

@@ -2,17 +2,17 @@ package io.lograft.cli.cluster;
 
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.SickBrokerFindings;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.broker.BrokerStartCommand;
 import io.lograft.cli.broker.BrokerStopCommand;
 import io.lograft.cli.explain.SafeToStopCommand;
+import io.lograft.cli.reassign.BrokerMaintenanceCommand;
 import io.lograft.cli.reassign.BrokerReplaceCommand;
 import io.lograft.cli.reassign.DecommissionCommand;
-import io.lograft.cli.reassign.MaintenanceCommand;
 import io.lograft.cli.storage.LogDirectoriesCommand;
 import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             BrokerConfigCommand.class,
             BrokerDrainCommand.class,
             BrokerDrainCommand.Undrain.class,
-            MaintenanceCommand.class,
+            BrokerMaintenanceCommand.class,
             DecommissionCommand.class,
             BrokerReplaceCommand.class,
             BrokerCommand.Forget.class,
@@ -52,9 +52,9 @@ public final class BrokerCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft broker list"})
     static final class ListBrokers extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             ClusterDescription description = cluster.admin().describeCluster();
-            return CommandResult.of(
+            return CliCommandResult.of(
                     description.brokers().stream().map(ClusterJson::broker).toList(), out -> {
                         out.print(table(description));
                         noteEmptyBrokers(context, description);
@@ -75,10 +75,10 @@ public final class BrokerCommand extends ParentOnlyCommand {
         private int brokerId;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().forgetBroker(brokerId);
             record Forgotten(int forgotten) {}
-            return CommandResult.of(new Forgotten(brokerId), "broker " + brokerId + " was removed from the cluster");
+            return CliCommandResult.of(new Forgotten(brokerId), "broker " + brokerId + " was removed from the cluster");
         }
     }
 
@@ -89,7 +89,7 @@ public final class BrokerCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft broker fence-status"})
     static final class FenceStatus extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             List<BrokerFencing> brokers = cluster.admin().describeFencing();
             TextTable table = new TextTable("ID", "ADDRESS", "STATE", "EPOCH", "LEADERS", "IN-SYNC", "SINCE", "REASON");
             brokers.forEach(broker -> table.row(
@@ -101,7 +101,7 @@ public final class BrokerCommand extends ParentOnlyCommand {
                     broker.inSyncCount(),
                     broker.since().map(Instant::toString).orElse("-"),
                     broker.reason().isEmpty() ? "-" : broker.reason()));
-            return CommandResult.of(brokers.stream().map(BrokerCommand::json).toList(), table);
+            return CliCommandResult.of(brokers.stream().map(BrokerCommand::json).toList(), table);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.lograft.cli.cluster;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliSettingsPrinter;
 import io.lograft.cli.ConnectedCommand;
-import io.lograft.cli.SettingsOutput;
 import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
 import java.util.ArrayList;
@@ -50,20 +50,20 @@ final class BrokerConfigCommand extends ConnectedCommand {
     private record Changed(Optional<Integer> brokerId, Map<String, String> set, List<String> removed) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         Operations operations = cluster.admin().operations();
         if (set.isEmpty() && removed.isEmpty()) {
             int shown = brokerId == null ? cluster.admin().describeCluster().answeredBy() : brokerId;
             List<Operations.Setting> settings = operations.brokerSettings(shown);
-            return CommandResult.of(new Shown(shown, settings), SettingsOutput.table(settings));
+            return CliCommandResult.of(new Shown(shown, settings), CliSettingsPrinter.table(settings));
         }
         if (brokerId == null) {
             operations.alterBrokers(set, removed);
         } else {
             operations.alterBroker(brokerId, set, removed);
         }
-        SettingsOutput.noteSeconds(context, set);
-        return CommandResult.of(
+        CliSettingsPrinter.noteSeconds(context, set);
+        return CliCommandResult.of(
                 new Changed(Optional.ofNullable(brokerId), set, removed),
                 "changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
     }

@@ -1,8 +1,8 @@
 package io.lograft.cli.cluster;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.ProgressPrinter;
@@ -36,7 +36,7 @@ final class BrokerDrainCommand extends ConnectedCommand {
     private Integer timeoutSeconds;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         if (timeoutSeconds != null && timeoutSeconds < 0) {
             throw new CliFailure(CliFailure.USAGE, "--timeout must not be negative, as " + timeoutSeconds + " is");
         }
@@ -73,8 +73,8 @@ final class BrokerDrainCommand extends ConnectedCommand {
         return result(drain, changed);
     }
 
-    private CommandResult result(BrokerDrain drain, int changed) {
-        return CommandResult.of(json(drain, changed), out -> {
+    private CliCommandResult result(BrokerDrain drain, int changed) {
+        return CliCommandResult.of(json(drain, changed), out -> {
             out.println("broker " + brokerId + " is drained: " + Amount.of(changed, "partition")
                     + (changed == 1 ? " continues" : " continue")
                     + " without it, it leads nothing and is in no ISR");
@@ -114,10 +114,10 @@ final class BrokerDrainCommand extends ConnectedCommand {
         private int brokerId;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().undrainBroker(brokerId);
             record Undrained(int brokerId, boolean drained) {}
-            return CommandResult.of(new Undrained(brokerId, false), "broker " + brokerId + " takes part again");
+            return CliCommandResult.of(new Undrained(brokerId, false), "broker " + brokerId + " takes part again");
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.lograft.cli.cluster;
 
 import io.lograft.broker.report.BalanceFindings;
-import io.lograft.broker.report.ClusterHealth;
+import io.lograft.broker.report.ClusterHealthDescriber;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
@@ -52,9 +52,9 @@ public final class ClusterCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft cluster describe"})
     static final class Describe extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             ClusterDescription description = cluster.admin().describeCluster();
-            return CommandResult.of(json(description), out -> {
+            return CliCommandResult.of(json(description), out -> {
                 out.println("cluster " + description.clusterId() + ", metadata version " + description.metadataVersion()
                         + ", metadata index " + description.metadataIndex());
                 out.println("controller " + name(description.controllerId()) + ", voters "
@@ -89,13 +89,13 @@ public final class ClusterCommand extends ParentOnlyCommand {
         private record WrongClock(int brokerId, Duration aheadMs) {}
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             HealthReport report = HealthReport.collect(cluster.admin());
             ClusterDescription description = report.cluster();
             Optional<QuorumDescription> quorum = report.quorum();
             List<String> troubles = report.findingsWithoutAges(Instant.now());
             List<String> notes = new ArrayList<>();
-            ClusterHealth.singleVoterNote(description).ifPresent(notes::add);
+            ClusterHealthDescriber.singleVoterNote(description).ifPresent(notes::add);
             BalanceFindings.fetchStatus(cluster.admin(), description, "")
                     .map(BalanceFindings::sentences)
                     .ifPresent(notes::addAll);
@@ -106,12 +106,12 @@ public final class ClusterCommand extends ParentOnlyCommand {
                     troubles.isEmpty(),
                     troubles,
                     json(description),
-                    quorum.map(ClusterHealth::silentVoters).orElse(List.of()),
+                    quorum.map(ClusterHealthDescriber::silentVoters).orElse(List.of()),
                     description.gaps(),
                     quorum.map(Health::clocks).orElse(List.of()),
                     new TreeMap<>(report.since()),
                     notes);
-            return CommandResult.of(json, out -> {
+            return CliCommandResult.of(json, out -> {
                         if (troubles.isEmpty()) {
                             out.println("healthy: "
                                     + Amount.of(description.brokers().size(), "broker") + ", "

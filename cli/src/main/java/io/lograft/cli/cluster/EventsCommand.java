@@ -1,7 +1,7 @@
 package io.lograft.cli.cluster;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -37,7 +37,7 @@ final class EventsCommand extends ConnectedCommand {
     private final List<String> printed = new ArrayList<>();
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         Operations operations = cluster.admin().operations();
         printNew(context, operations.events(0));
         boolean wasAnswered = true;
@@ -56,7 +56,7 @@ final class EventsCommand extends ConnectedCommand {
                 wasAnswered = false;
             }
         }
-        return CommandResult.NONE;
+        return CliCommandResult.NONE;
     }
 
     private void printNew(CliContext context, List<Operations.Event> events) {
@@ -76,7 +76,7 @@ final class EventsCommand extends ConnectedCommand {
 
     private static void print(CliContext context, Operations.Event event) {
         record Happened(Instant timeMs, long index, String kind, String text) {}
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Happened(event.time(), event.index(), event.kind(), event.text()),
                 event.time().truncatedTo(ChronoUnit.SECONDS) + "  " + event.text()));
     }

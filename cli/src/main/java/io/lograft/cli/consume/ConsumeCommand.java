@@ -1,7 +1,7 @@
 package io.lograft.cli.consume;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TimestampParser;
 import io.lograft.client.Lograft;
@@ -110,7 +110,7 @@ public final class ConsumeCommand extends ConnectedCommand {
     private String format;
 
     @Mixin
-    private DecodeOptions decode;
+    private ConsumeSchemaDecodeOptions decode;
 
     /** The mutually exclusive options that select the start offset. */
     static final class Start {
@@ -149,7 +149,7 @@ public final class ConsumeCommand extends ConnectedCommand {
     }
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         topics.addAll(namedTopics);
         if (include != null) {
             addMatching(cluster, checked("--include", include, Pattern::compile));
@@ -167,7 +167,7 @@ public final class ConsumeCommand extends ConnectedCommand {
         Duration silenceMax = timeoutMs == null ? null : Duration.ofMillis(timeoutMs);
         long limit = maxMessages == NO_LIMIT ? Long.MAX_VALUE : maxMessages;
         String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
-        RecordDecoding decoding = decode.decoding(context, cluster);
+        ConsumeOutputDecoder decoding = decode.decoding(context, cluster);
         try (RecordPrinter printer = new RecordPrinter(
                 context, recordFormat, isDetailed ? RecordJson::detailed : RecordJson::of, decoding, silenceMax)) {
             if (group == null) {
@@ -181,7 +181,7 @@ public final class ConsumeCommand extends ConnectedCommand {
                 new GroupConsumeLoop(task, printer, context).run(cluster, group);
             }
         }
-        return CommandResult.NONE;
+        return CliCommandResult.NONE;
     }
 
     private void addMatching(Lograft cluster, Pattern names) {

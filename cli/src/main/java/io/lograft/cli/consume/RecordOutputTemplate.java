@@ -40,7 +40,7 @@ final class RecordOutputTemplate {
     }
 
     /** Adds the record's line to the output. */
-    void print(ConsumerRecord record, RecordDecoding decoding, ByteArrayOutputStream out) {
+    void print(ConsumerRecord record, ConsumeOutputDecoder decoding, ByteArrayOutputStream out) {
         for (int i = 0; i < format.length(); i++) {
             char c = format.charAt(i);
             char next = i + 1 < format.length() ? format.charAt(i + 1) : 0;
@@ -59,7 +59,7 @@ final class RecordOutputTemplate {
         out.write('\n');
     }
 
-    private static byte[] field(char name, ConsumerRecord record, RecordDecoding decoding) {
+    private static byte[] field(char name, ConsumerRecord record, ConsumeOutputDecoder decoding) {
         return switch (name) {
             case 't' -> utf8(record.topic());
             case 'p' -> utf8(Integer.toString(record.partition()));

@@ -20,7 +20,7 @@ final class RecordPrinter implements AutoCloseable {
     private final CliContext context;
     private final RecordOutputTemplate format;
     private final Function<ConsumerRecord, RecordJson> json;
-    private final RecordDecoding decoding;
+    private final ConsumeOutputDecoder decoding;
     private final BrokenPipeDetector pipeDetector = new BrokenPipeDetector();
     private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -39,7 +39,7 @@ final class RecordPrinter implements AutoCloseable {
             CliContext context,
             RecordOutputTemplate format,
             Function<ConsumerRecord, RecordJson> json,
-            RecordDecoding decoding,
+            ConsumeOutputDecoder decoding,
             Duration idleTimeout) {
         this.decoding = decoding;
         this.json = json;

@@ -1,8 +1,8 @@
 package io.lograft.cli.diagnostics;
 
-import io.lograft.broker.report.ClientJson;
+import io.lograft.broker.report.ClientConnectionsJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Diagnostics;
 import io.lograft.client.Operations;
@@ -33,7 +33,7 @@ record ClusterTopView(
     private record Screen(
             Instant timeMs,
             List<TopicRates> topics,
-            List<ClientJson.Client> clients,
+            List<ClientConnectionsJson.Client> clients,
             List<GroupRates> groups,
             List<String> warnings) {}
 
@@ -44,7 +44,7 @@ record ClusterTopView(
             String group, int memberCount, Optional<Long> lag, Optional<Double> committedRecordsRate) {}
 
     /** Renders the screen with at most this many rows in each table. */
-    CommandResult result(int rows) {
+    CliCommandResult result(int rows) {
         List<Map.Entry<String, Operations.Load>> topTopics = topics.entrySet().stream()
                 .sorted(Comparator.comparingDouble(topic ->
                         -topic.getValue().producedBytesRate() - topic.getValue().fetchedBytesRate()))
@@ -62,10 +62,10 @@ record ClusterTopView(
                 topTopics.stream()
                         .map(topic -> json(topic.getKey(), topic.getValue()))
                         .toList(),
-                topClients.stream().map(ClientJson::client).toList(),
+                topClients.stream().map(ClientConnectionsJson::client).toList(),
                 topGroups.stream().map(ClusterTopView::json).toList(),
                 warnings);
-        return CommandResult.of(json, out -> {
+        return CliCommandResult.of(json, out -> {
             printTotals(out);
             for (TextTable table : List.of(topicTable(topTopics), clientTable(topClients), groupTable(topGroups))) {
                 out.println();

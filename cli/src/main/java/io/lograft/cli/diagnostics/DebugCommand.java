@@ -1,7 +1,7 @@
 package io.lograft.cli.diagnostics;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.OwnerOnlyFileWriter;
 import io.lograft.cli.ParentOnlyCommand;
@@ -43,7 +43,7 @@ public final class DebugCommand extends ParentOnlyCommand {
         private Path named;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException {
             String folder = "lograft-bundle-" + TIME.format(Instant.now());
             Path file = named != null ? named : Path.of(folder + ".zip");
             OwnerOnlyFileWriter.check(file);
@@ -51,7 +51,7 @@ public final class DebugCommand extends ParentOnlyCommand {
             byte[] zip = bundle.zip(folder);
             OwnerOnlyFileWriter.write(file, zip);
             record Written(String file, int bytes, List<Integer> brokers, List<String> missing) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                             new Written(file.toString(), zip.length, bundle.brokers(), bundle.missing()),
                             "wrote " + file + ", " + Amount.of(zip.length, "byte") + ", with "
                                     + Amount.of(bundle.brokers().size(), "broker") + " ("

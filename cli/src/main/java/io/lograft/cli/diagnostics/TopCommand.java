@@ -1,8 +1,8 @@
 package io.lograft.cli.diagnostics;
 
-import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Terminal;
 import io.lograft.cli.TextTable;
@@ -56,7 +56,7 @@ public final class TopCommand extends ConnectedCommand {
     private final GroupConsumeRateTracker commitRates = new GroupConsumeRateTracker();
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         if (rows < 1) {
             throw wrongUsage("--rows must be at least 1, not " + rows);
         }
@@ -76,7 +76,7 @@ public final class TopCommand extends ConnectedCommand {
                 context.err().println("waiting: " + failed.getMessage());
             }
         }
-        return CommandResult.NONE;
+        return CliCommandResult.NONE;
     }
 
     /** Waits and takes the second sample that group rates need, unless no group has members. */
@@ -88,7 +88,7 @@ public final class TopCommand extends ConnectedCommand {
         return sample(admin);
     }
 
-    private static void show(CliContext context, CommandResult screen) {
+    private static void show(CliContext context, CliCommandResult screen) {
         if (context.isJson()) {
             context.print(screen);
         } else if (Terminal.isStdoutTerminal()) {
@@ -125,7 +125,7 @@ public final class TopCommand extends ConnectedCommand {
     }
 
     private List<ClusterTopView.GroupRow> groups(Groups groups) {
-        List<GroupListing> listed = ShareGroupChecks.withoutQueues(groups.list());
+        List<GroupListing> listed = ShareGroupCommandGuard.withoutQueues(groups.list());
         Map<String, OptionalLong> lags =
                 groups.lags(listed.stream().map(GroupListing::groupId).toList());
         Map<String, Double> rates =

@@ -1,7 +1,7 @@
 package io.lograft.cli.explain;
 
 import io.lograft.broker.report.Finding;
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliCommandResult;
 import java.util.List;
 
 /** Formats the findings of the CLI's {@code explain} commands as text and as JSON. */
@@ -11,8 +11,8 @@ public final class ExplainCommandOutput {
     private ExplainCommandOutput() {}
 
     /** The findings about a subject, or that there are none. */
-    public static CommandResult of(String subject, List<Finding> findings) {
-        return CommandResult.of(new Explained(subject, Finding.json(findings)), out -> {
+    public static CliCommandResult of(String subject, List<Finding> findings) {
+        return CliCommandResult.of(new Explained(subject, Finding.json(findings)), out -> {
             if (findings.isEmpty()) {
                 out.println(subject + ": nothing is wrong");
             }

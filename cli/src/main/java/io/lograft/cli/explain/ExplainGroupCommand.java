@@ -1,7 +1,7 @@
 package io.lograft.cli.explain;
 
-import io.lograft.broker.report.FindingsCollector;
-import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.report.ExplainFindingsCollector;
+import io.lograft.broker.report.ShareGroupCommandGuard;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -45,13 +45,13 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
             GroupDescription before = describe(admin);
-            if (ShareGroupChecks.isQueue(before.kind())) {
-                throw ShareGroupChecks.refusal(group, "explain");
+            if (ShareGroupCommandGuard.isQueue(before.kind())) {
+                throw ShareGroupCommandGuard.refusal(group, "explain");
             }
             Thread.sleep(passed.toMillis());
             GroupDescription now = admin.groups().describe(group);
             context.print(ExplainCommandOutput.of(
-                    "group " + group, new FindingsCollector(admin).ofGroup(before, now, passed)));
+                    "group " + group, new ExplainFindingsCollector(admin).ofGroup(before, now, passed)));
         }
         return 0;
     }

@@ -1,6 +1,6 @@
 package io.lograft.cli.explain;
 
-import io.lograft.broker.report.FindingsCollector;
+import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -36,7 +36,7 @@ public final class ExplainPartitionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CliContext context = CliContext.of(spec);
-        TopicPartition asked = CliContext.partition(topic, number);
+        TopicPartition requested = CliContext.partition(topic, number);
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
             TopicDescription described = admin.describeReplicas(List.of(topic)).get(0);
@@ -46,8 +46,8 @@ public final class ExplainPartitionCommand implements Callable<Integer> {
                     .orElseThrow(() -> new LograftException(
                             ErrorCode.UNKNOWN_PARTITION, "no partition " + number + " of topic '" + topic + "'"));
             context.print(ExplainCommandOutput.of(
-                    asked.toString(),
-                    new FindingsCollector(admin)
+                    requested.toString(),
+                    new ExplainFindingsCollector(admin)
                             .ofPartitions(described, List.of(partition))
                             .get(number)));
         }

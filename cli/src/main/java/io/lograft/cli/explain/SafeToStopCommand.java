@@ -1,8 +1,8 @@
 package io.lograft.cli.explain;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -51,7 +51,7 @@ public final class SafeToStopCommand implements Callable<Integer> {
             }
             List<String> troubles = BrokerStopSafetyChecker.risks(broker, topics, admin.describeQuorum(), brokers);
             record Safety(int brokerId, boolean safe, List<String> troubles) {}
-            context.print(CommandResult.of(new Safety(broker, troubles.isEmpty(), troubles), out -> {
+            context.print(CliCommandResult.of(new Safety(broker, troubles.isEmpty(), troubles), out -> {
                 if (troubles.isEmpty()) {
                     out.println("broker " + broker + " can be stopped: clients would notice nothing");
                 }

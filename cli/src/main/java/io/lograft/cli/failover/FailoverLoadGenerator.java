@@ -1,7 +1,7 @@
 package io.lograft.cli.failover;
 
 import io.lograft.cli.Deadline;
-import io.lograft.cli.load.LoadRateLimiter;
+import io.lograft.cli.load.LoadTestRateLimiter;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class FailoverLoadGenerator implements AutoCloseable {
     private final int rate;
     private final byte[] value;
     private final Thread thread = new Thread(this::run, "load");
-    private volatile FailoverStatsWindow window;
+    private volatile PerfFailoverStatsWindow window;
     private volatile boolean isClosed;
 
     /** Creates a generator and starts its thread. */
@@ -39,11 +39,11 @@ final class FailoverLoadGenerator implements AutoCloseable {
         this.rate = rate;
         this.value = new byte[sizeBytes];
         new Random(1).nextBytes(value);
-        this.window = new FailoverStatsWindow(partitionCount, System.nanoTime());
+        this.window = new PerfFailoverStatsWindow(partitionCount, System.nanoTime());
     }
 
     private void run() {
-        new LoadRateLimiter(System.nanoTime(), rate)
+        new LoadTestRateLimiter(System.nanoTime(), rate)
                 .run(
                         Long.MAX_VALUE,
                         () -> isClosed ? null : value,
@@ -51,7 +51,7 @@ final class FailoverLoadGenerator implements AutoCloseable {
     }
 
     private void send(int partition, long dueNs) {
-        FailoverStatsWindow own = window;
+        PerfFailoverStatsWindow own = window;
         own.sent();
         producer.send(ProducerRecord.of(topic, value).withPartition(partition), (written, failure) -> {
             if (failure != null) {
@@ -65,17 +65,17 @@ final class FailoverLoadGenerator implements AutoCloseable {
     }
 
     /** Begins a window; records due from now on belong to it. The one before is closed. */
-    FailoverStatsWindow begin() {
-        FailoverStatsWindow before = window;
+    PerfFailoverStatsWindow begin() {
+        PerfFailoverStatsWindow before = window;
         long nowNs = System.nanoTime();
-        FailoverStatsWindow next = new FailoverStatsWindow(partitionCount, nowNs);
+        PerfFailoverStatsWindow next = new PerfFailoverStatsWindow(partitionCount, nowNs);
         window = next;
         before.close(nowNs);
         return next;
     }
 
     /** Waits until every record of a closed window is acknowledged or has failed. Returns false on timeout. */
-    static boolean awaitOutcomes(FailoverStatsWindow closed) throws InterruptedException {
+    static boolean awaitOutcomes(PerfFailoverStatsWindow closed) throws InterruptedException {
         return new Deadline(DECIDED_MAX).until(closed::isDecided, POLL_MS);
     }
 

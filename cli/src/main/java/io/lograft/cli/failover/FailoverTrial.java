@@ -19,11 +19,11 @@ final class FailoverTrial {
     private static final long AFTER_MS = 1_000;
 
     private final FailoverLoadGenerator load;
-    private final ClusterStatePoller poller;
+    private final PerfFailoverClusterPoller poller;
     private final long calmMs;
 
     /** Creates a trial that injects each fault {@code calmMs} after the cluster is healthy. */
-    FailoverTrial(FailoverLoadGenerator load, ClusterStatePoller poller, long calmMs) {
+    FailoverTrial(FailoverLoadGenerator load, PerfFailoverClusterPoller poller, long calmMs) {
         this.load = load;
         this.poller = poller;
         this.calmMs = calmMs;
@@ -47,9 +47,9 @@ final class FailoverTrial {
     record Outcome(
             String victim,
             Instant at,
-            FailoverStatsWindow.Stats strike,
+            PerfFailoverStatsWindow.Stats strike,
             double strikeMs,
-            FailoverStatsWindow.Stats heal,
+            PerfFailoverStatsWindow.Stats heal,
             Double inSyncMs) {
 
         long failed() {
@@ -66,7 +66,7 @@ final class FailoverTrial {
                     Optional.ofNullable(inSyncMs));
         }
 
-        private static Phase phase(FailoverStatsWindow.Stats figures) {
+        private static Phase phase(PerfFailoverStatsWindow.Stats figures) {
             return new Phase(
                     figures.longestGapMs(),
                     figures.stalls(),
@@ -90,7 +90,7 @@ final class FailoverTrial {
 
     record Phase(
             double writableAfterMs,
-            List<FailoverStatsWindow.Stall> stalls,
+            List<PerfFailoverStatsWindow.Stall> stalls,
             long records,
             long failed,
             Optional<String> firstFailure,
@@ -103,8 +103,8 @@ final class FailoverTrial {
         InjectedFault fault = choice.choose();
         Thread.sleep(calmMs);
         Instant at = Instant.now();
-        FailoverStatsWindow strike = load.begin();
-        FailoverStatsWindow heal = null;
+        PerfFailoverStatsWindow strike = load.begin();
+        PerfFailoverStatsWindow heal = null;
         double strikeMs;
         Double inSyncMs = null;
         boolean isWhole = false;
@@ -112,7 +112,8 @@ final class FailoverTrial {
             fault.inject();
             long struckNs = System.nanoTime();
             strikeMs = (struckNs - strike.startNs()) / 1e6;
-            ClusterStatePoller.await("records on all partitions", WRITABLE_MAX, () -> strike.isWritableSince(struckNs));
+            PerfFailoverClusterPoller.await(
+                    "records on all partitions", WRITABLE_MAX, () -> strike.isWritableSince(struckNs));
             Thread.sleep(AFTER_MS);
             if (fault.needsHealing()) {
                 heal = load.begin();
@@ -133,9 +134,9 @@ final class FailoverTrial {
                 fault.victim(), at, decided(strike), strikeMs, heal == null ? null : decided(heal), inSyncMs);
     }
 
-    private static FailoverStatsWindow.Stats decided(FailoverStatsWindow closed) throws InterruptedException {
+    private static PerfFailoverStatsWindow.Stats decided(PerfFailoverStatsWindow closed) throws InterruptedException {
         FailoverLoadGenerator.awaitOutcomes(closed);
-        FailoverStatsWindow.Stats figures = closed.stats();
+        PerfFailoverStatsWindow.Stats figures = closed.stats();
         if (figures.records() == 0) {
             throw new CliFailure("INTERNAL", "no record was sent while it happened");
         }

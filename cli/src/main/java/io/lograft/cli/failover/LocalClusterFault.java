@@ -16,11 +16,12 @@ final class LocalClusterFault implements InjectedFault {
 
     private final InjectedFaultType event;
     private final LocalCluster cluster;
-    private final ClusterStatePoller poller;
+    private final PerfFailoverClusterPoller poller;
     private final int broker;
     private final long pid;
 
-    private LocalClusterFault(InjectedFaultType event, LocalCluster cluster, ClusterStatePoller poller, int broker)
+    private LocalClusterFault(
+            InjectedFaultType event, LocalCluster cluster, PerfFailoverClusterPoller poller, int broker)
             throws IOException {
         this.event = event;
         this.cluster = cluster;
@@ -34,7 +35,7 @@ final class LocalClusterFault implements InjectedFault {
     }
 
     /** Chooses the target broker from the cluster's current state. */
-    static LocalClusterFault choose(InjectedFaultType event, LocalCluster cluster, ClusterStatePoller poller)
+    static LocalClusterFault choose(InjectedFaultType event, LocalCluster cluster, PerfFailoverClusterPoller poller)
             throws IOException {
         int victim = switch (event) {
             case KILL_LEADER, PAUSE_LEADER, STOP_LEADER ->
@@ -48,7 +49,7 @@ final class LocalClusterFault implements InjectedFault {
         return new LocalClusterFault(event, cluster, poller, victim);
     }
 
-    private static int leadingController(ClusterStatePoller poller) {
+    private static int leadingController(PerfFailoverClusterPoller poller) {
         int controller = poller.controller();
         if (!poller.leaders().contains(controller)) {
             throw new CliFailure("LEADER_NOT_AVAILABLE", "controller " + controller + " leads no partition");

@@ -1,9 +1,9 @@
 package io.lograft.cli.failover;
 
 import io.lograft.broker.report.Json;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Credentials;
@@ -99,7 +99,7 @@ public final class PerfFailoverCommand implements Callable<Integer> {
             adminClient.admin().createTopic(loadOptions.topic(topic));
             try (Producer producer = producerClient.producer();
                     FailoverLoadGenerator load = loadOptions.start(producer, topic)) {
-                ClusterStatePoller poller = new ClusterStatePoller(adminClient.admin(), topic);
+                PerfFailoverClusterPoller poller = new PerfFailoverClusterPoller(adminClient.admin(), topic);
                 Thread.sleep(WARM_UP_MS);
                 return runAll(
                         parsed,
@@ -130,7 +130,7 @@ public final class PerfFailoverCommand implements Callable<Integer> {
     private int runAll(
             List<InjectedFaultType> all,
             LocalCluster local,
-            ClusterStatePoller poller,
+            PerfFailoverClusterPoller poller,
             FailoverTrial trial,
             CliContext context)
             throws IOException, InterruptedException {
@@ -228,11 +228,11 @@ public final class PerfFailoverCommand implements Callable<Integer> {
         }
 
         private void outcome(int run, InjectedFaultType event, FailoverTrial.Outcome outcome) {
-            context.print(CommandResult.of(new Measured(event.toString(), run, outcome.json()), out -> {
+            context.print(CliCommandResult.of(new Measured(event.toString(), run, outcome.json()), out -> {
                 context.err()
                         .println("run " + run + ", " + event + ": writable after "
                                 + ms(outcome.strike().longestGapMs()) + " ms");
-                FailoverStatsWindow.Stats heal = outcome.heal();
+                PerfFailoverStatsWindow.Stats heal = outcome.heal();
                 table.row(
                         run,
                         event,
@@ -248,14 +248,14 @@ public final class PerfFailoverCommand implements Callable<Integer> {
         }
 
         private void failure(int run, InjectedFaultType event, String message) {
-            context.print(CommandResult.of(new Failed(event.toString(), run, message), out -> {
+            context.print(CliCommandResult.of(new Failed(event.toString(), run, message), out -> {
                 context.err().println("run " + run + ", " + event + " FAILED: " + message);
                 table.row(run, event, "-", "FAILED", "-", "-", "-", "-", "-", "-");
             }));
         }
 
         private void end() {
-            context.print(CommandResult.onlyAsText(out -> out.print(table)));
+            context.print(CliCommandResult.onlyAsText(out -> out.print(table)));
         }
 
         private static String ms(double value) {

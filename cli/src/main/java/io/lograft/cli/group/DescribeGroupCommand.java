@@ -1,9 +1,9 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
@@ -31,12 +31,12 @@ final class DescribeGroupCommand extends ConnectedCommand {
     private GroupIdOption group;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         GroupDescription described = cluster.admin().groups().describe(group.id());
-        if (ShareGroupChecks.isQueue(described.kind())) {
-            throw ShareGroupChecks.refusal(described.groupId(), "describe");
+        if (ShareGroupCommandGuard.isQueue(described.kind())) {
+            throw ShareGroupCommandGuard.refusal(described.groupId(), "describe");
         }
-        return CommandResult.of(GroupJson.Described.of(described, lag(described)), out -> print(out, described));
+        return CliCommandResult.of(GroupJson.Described.of(described, lag(described)), out -> print(out, described));
     }
 
     private static void print(CommandOutputStream out, GroupDescription group) {

@@ -1,8 +1,8 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.explain.ExplainGroupCommand;
@@ -48,9 +48,9 @@ public final class GroupCommand implements Callable<Integer> {
             footer = {"", "Example:", "  lograft group list"})
     static final class ListGroups extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             List<GroupListing> all = cluster.admin().groups().list();
-            List<GroupListing> groups = ShareGroupChecks.withoutQueues(all);
+            List<GroupListing> groups = ShareGroupCommandGuard.withoutQueues(all);
             Map<String, OptionalLong> lags = cluster.admin()
                     .groups()
                     .lags(groups.stream().map(GroupListing::groupId).toList());
@@ -62,7 +62,7 @@ public final class GroupCommand implements Callable<Integer> {
                     group.memberCount(),
                     group.coordinator(),
                     DescribeGroupCommand.number(lags.get(group.groupId()))));
-            return CommandResult.of(
+            return CliCommandResult.of(
                     groups.stream()
                             .map(group -> GroupJson.Listed.of(group, lags.get(group.groupId())))
                             .toList(),
@@ -87,16 +87,16 @@ public final class GroupCommand implements Callable<Integer> {
         private GroupIdOption name;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             String group = name.id();
             try {
                 cluster.admin().groups().delete(group);
             } catch (LograftException refused) {
                 throw refused.code() == ErrorCode.INCONSISTENT_GROUP_PROTOCOL
-                        ? ShareGroupChecks.refusal(group, "delete")
+                        ? ShareGroupCommandGuard.refusal(group, "delete")
                         : refused;
             }
-            return CommandResult.of(new CommandResult.Deleted(group), "deleted group " + group);
+            return CliCommandResult.of(new CliCommandResult.Deleted(group), "deleted group " + group);
         }
     }
 }

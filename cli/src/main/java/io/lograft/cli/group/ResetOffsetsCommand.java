@@ -1,11 +1,11 @@
 package io.lograft.cli.group;
 
 import io.lograft.broker.report.PartitionOffsetsTextCodec;
-import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.report.ShareGroupCommandGuard;
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Terminal;
 import io.lograft.cli.TextTable;
@@ -127,7 +127,7 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     private record Plan(List<OffsetMove> moves, SortedSet<TopicPartition> leftAlone, Optional<Instant> time) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         String id = group.id();
         Plan plan = plan(cluster, id);
         boolean isToChange = !isDryRun && !plan.moves().isEmpty();
@@ -147,7 +147,7 @@ final class ResetOffsetsCommand extends ConnectedCommand {
         }
         Optional<String> undo = isToChange ? undo(context, id, plan.moves(), isNewGroup) : Optional.empty();
         boolean isChanged = isToChange;
-        return CommandResult.of(json(id, plan, isChanged, undo), out -> {
+        return CliCommandResult.of(json(id, plan, isChanged, undo), out -> {
             if (!isAsking) {
                 out.print(table(plan));
             }
@@ -250,10 +250,10 @@ final class ResetOffsetsCommand extends ConnectedCommand {
         if (isAllTopics && !topics.isEmpty()) {
             throw wrongUsage("--all-topics and --topic exclude each other");
         }
-        List<Matcher> asked = topics.stream().map(this::topic).toList();
+        List<Matcher> requested = topics.stream().map(this::topic).toList();
         TreeSet<TopicPartition> partitions = new TreeSet<>();
-        asked.forEach(topic -> partitions.addAll(partitions(cluster, topic)));
-        if (asked.isEmpty()) {
+        requested.forEach(topic -> partitions.addAll(partitions(cluster, topic)));
+        if (requested.isEmpty()) {
             partitions.addAll(cluster.admin().groups().committed(id).keySet());
         }
         if (partitions.isEmpty()) {
@@ -289,11 +289,11 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     private static void checkUnused(Lograft cluster, String id) {
         cluster.admin().groups().list().stream()
                 .filter(listed -> listed.groupId().equals(id))
-                .filter(listed -> listed.memberCount() > 0 || ShareGroupChecks.isQueue(listed.kind()))
+                .filter(listed -> listed.memberCount() > 0 || ShareGroupCommandGuard.isQueue(listed.kind()))
                 .findFirst()
                 .ifPresent(listed -> {
-                    if (ShareGroupChecks.isQueue(listed.kind())) {
-                        throw ShareGroupChecks.refusal(id, "reset");
+                    if (ShareGroupCommandGuard.isQueue(listed.kind())) {
+                        throw ShareGroupCommandGuard.refusal(id, "reset");
                     }
                     throw new LograftException(
                             ErrorCode.GROUP_NOT_EMPTY,

@@ -74,7 +74,7 @@ final class AclTool {
                     line, (clients, out) -> remove(clients.admin(), acls, line.has("force"), out));
         }
         if (!choice.patternType().isSpecific()) {
-            throw new WrongToolUsageException("--add takes --resource-pattern-type literal or prefixed");
+            throw new KafkaToolUsageException("--add takes --resource-pattern-type literal or prefixed");
         }
         return TranslatedKafkaCommand.by(line, (clients, out) -> add(clients.admin(), acls, out));
     }
@@ -148,9 +148,9 @@ final class AclTool {
 
     private static void remove(
             Admin admin, Map<ResourcePatternFilter, List<AccessControlEntry>> acls, boolean isForced, PrintStream out) {
-        LineReader answers = new LineReader(System.in);
+        LineReader responses = new LineReader(System.in);
         acls.forEach((resource, entries) -> {
-            if (isForced || isConfirmed(resource, entries, answers, out)) {
+            if (isForced || isConfirmed(resource, entries, responses, out)) {
                 List<AccessControlEntryFilter> filters = entries.isEmpty()
                         ? List.of(AccessControlEntryFilter.ANY)
                         : entries.stream().map(AccessControlEntry::toFilter).toList();
@@ -163,7 +163,7 @@ final class AclTool {
     }
 
     private static boolean isConfirmed(
-            ResourcePatternFilter resource, List<AccessControlEntry> entries, LineReader answers, PrintStream out) {
+            ResourcePatternFilter resource, List<AccessControlEntry> entries, LineReader responses, PrintStream out) {
         if (entries.isEmpty()) {
             out.println("Are you sure you want to delete all ACLs for resource filter `" + resource + "`? (y/n)");
         } else {
@@ -173,12 +173,12 @@ final class AclTool {
         }
         out.flush();
         try {
-            byte[] answer = answers.next();
-            if (answer == null) {
-                throw new WrongToolUsageException(
+            byte[] response = responses.next();
+            if (response == null) {
+                throw new KafkaToolUsageException(
                         "there is no answer on standard input; --force removes without asking");
             }
-            return new String(answer, StandardCharsets.UTF_8).strip().equalsIgnoreCase("y");
+            return new String(response, StandardCharsets.UTF_8).strip().equalsIgnoreCase("y");
         } catch (IOException e) {
             throw new CliFailure("INPUT", "standard input cannot be read: " + e.getMessage());
         }

@@ -107,7 +107,7 @@ record AclToolOptions(KafkaToolCommandLine line) {
         if (isByRole) {
             checkRoles();
         } else if (line.has("idempotent")) {
-            throw new WrongToolUsageException("--idempotent needs --producer");
+            throw new KafkaToolUsageException("--idempotent needs --producer");
         }
         Map<ResourcePatternFilter, List<AccessControlEntry>> acls = new LinkedHashMap<>();
         for (Target target : TARGETS) {
@@ -119,7 +119,7 @@ record AclToolOptions(KafkaToolCommandLine line) {
             });
         }
         if (acls.isEmpty()) {
-            throw new WrongToolUsageException("kafka-acls.sh needs --topic, --group, --cluster or --transactional-id");
+            throw new KafkaToolUsageException("kafka-acls.sh needs --topic, --group, --cluster or --transactional-id");
         }
         return acls;
     }
@@ -131,12 +131,12 @@ record AclToolOptions(KafkaToolCommandLine line) {
     private void checkPrincipals() {
         for (String permission : List.of("allow", "deny")) {
             if (line.has(permission + "-host") && !line.has(permission + "-principal")) {
-                throw new WrongToolUsageException("--" + permission + "-host needs --" + permission + "-principal");
+                throw new KafkaToolUsageException("--" + permission + "-host needs --" + permission + "-principal");
             }
         }
         for (String option : List.of("add", "operation", "producer", "consumer")) {
             if (line.has(option) && !line.has("allow-principal") && !line.has("deny-principal")) {
-                throw new WrongToolUsageException("--" + option + " needs --allow-principal or --deny-principal");
+                throw new KafkaToolUsageException("--" + option + " needs --allow-principal or --deny-principal");
             }
         }
     }
@@ -147,7 +147,7 @@ record AclToolOptions(KafkaToolCommandLine line) {
             line.atMostOne(role, "deny-principal");
         }
         if (!line.has("topic") || (line.has("consumer") && !line.has("group"))) {
-            throw new WrongToolUsageException("--producer needs --topic, and --consumer needs --topic and --group");
+            throw new KafkaToolUsageException("--producer needs --topic, and --consumer needs --topic and --group");
         }
         if (!line.has("producer")) {
             List.of("cluster", "transactional-id", "idempotent").forEach(name -> line.atMostOne("consumer", name));
@@ -174,7 +174,7 @@ record AclToolOptions(KafkaToolCommandLine line) {
                 .toList();
         for (AclOperation operation : operations) {
             if (operation != ALL && !target.operations().contains(operation)) {
-                throw new WrongToolUsageException(
+                throw new KafkaToolUsageException(
                         "--" + target.option() + " has no operation " + operation + ", but " + target.operations());
             }
         }
@@ -201,7 +201,7 @@ record AclToolOptions(KafkaToolCommandLine line) {
         List<String> principals = line.all(option).stream().map(String::strip).toList();
         for (String principal : principals) {
             if (principal.indexOf(':') < 1) {
-                throw new WrongToolUsageException("--" + option + " " + principal + " is not like User:alice");
+                throw new KafkaToolUsageException("--" + option + " " + principal + " is not like User:alice");
             }
         }
         return principals;
@@ -217,6 +217,6 @@ record AclToolOptions(KafkaToolCommandLine line) {
                         .replace("_", "")
                         .equalsIgnoreCase(text.strip().replace("_", "")))
                 .findFirst()
-                .orElseThrow(() -> new WrongToolUsageException("--" + option + " " + text + " is not one of " + known));
+                .orElseThrow(() -> new KafkaToolUsageException("--" + option + " " + text + " is not one of " + known));
     }
 }

@@ -39,7 +39,7 @@ final class ClientConfigTranslator {
     /** Removes a setting, and throws unless its value matches the harmless pattern. */
     void refuse(String name, String harmless, String why) {
         take(name).filter(value -> !value.matches(harmless)).ifPresent(value -> {
-            throw new WrongToolUsageException(name + "=" + value + ": " + why);
+            throw new KafkaToolUsageException(name + "=" + value + ": " + why);
         });
     }
 

@@ -38,7 +38,7 @@ record ConfigEntity(String type, Optional<String> name) {
         }
         List<String> types = entities.stream().map(ConfigEntity::type).sorted().toList();
         if (types.size() > 1 && !types.equals(List.of("clients", "users"))) {
-            throw new WrongToolUsageException("kafka-configs.sh takes one entity, or a user and a client");
+            throw new KafkaToolUsageException("kafka-configs.sh takes one entity, or a user and a client");
         }
         return List.copyOf(entities);
     }
@@ -55,17 +55,17 @@ record ConfigEntity(String type, Optional<String> name) {
         });
         List<String> types = line.has("entity-type") || names.isEmpty() ? line.all("entity-type") : List.of("topics");
         if (names.size() > types.size()) {
-            throw new WrongToolUsageException("each --entity-name or --entity-default needs its own --entity-type");
+            throw new KafkaToolUsageException("each --entity-name or --entity-default needs its own --entity-type");
         }
         List<ConfigEntity> entities = new ArrayList<>();
         for (int i = 0; i < types.size(); i++) {
             ConfigEntity entity =
                     new ConfigEntity(types.get(i), names.stream().skip(i).findFirst());
             if (!TYPES.contains(entity.type)) {
-                throw new WrongToolUsageException("--entity-type " + entity.type + " is not one of " + TYPES);
+                throw new KafkaToolUsageException("--entity-type " + entity.type + " is not one of " + TYPES);
             }
             if (entity.isDefault() && !WITH_DEFAULT.contains(entity.type)) {
-                throw new WrongToolUsageException("--entity-default is for " + String.join(", ", WITH_DEFAULT));
+                throw new KafkaToolUsageException("--entity-default is for " + String.join(", ", WITH_DEFAULT));
             }
             entities.add(entity);
         }
@@ -75,7 +75,7 @@ record ConfigEntity(String type, Optional<String> name) {
     /** Rejects an empty name, so that a script's unset variable does not select the default entity. */
     private static String named(String option, String name) {
         if (name.isEmpty()) {
-            throw new WrongToolUsageException("--" + option + " is empty");
+            throw new KafkaToolUsageException("--" + option + " is empty");
         }
         return name;
     }

@@ -36,10 +36,10 @@ final class ConfigTool {
                     line,
                     first.hasQuotas()
                             ? new QuotaAndScramConfigTool(entities)::describe
-                            : new ResourceConfigTool(first).description(line.has("all")));
+                            : new TopicBrokerGroupConfigTool(first).description(line.has("all")));
         }
         if (entities.stream().anyMatch(entity -> entity.name().isEmpty())) {
-            throw new WrongToolUsageException("kafka-configs.sh --alter needs --entity-name or --entity-default");
+            throw new KafkaToolUsageException("kafka-configs.sh --alter needs --entity-name or --entity-default");
         }
         Change change = change(line, lookups);
         String name = first.name().orElseThrow();
@@ -54,7 +54,7 @@ final class ConfigTool {
         }
         Work work = first.hasQuotas()
                 ? new QuotaAndScramConfigTool(entities).alteration(change)
-                : new ResourceConfigTool(first).alteration(change);
+                : new TopicBrokerGroupConfigTool(first).alteration(change);
         return TranslatedKafkaCommand.by(line, (clients, out) -> {
             work.run(clients, out);
             out.println(done);
@@ -72,7 +72,7 @@ final class ConfigTool {
                 .map(String::strip)
                 .toList();
         if (set.isEmpty() && deleted.isEmpty()) {
-            throw new WrongToolUsageException("kafka-configs.sh --alter has no setting to add or to delete");
+            throw new KafkaToolUsageException("kafka-configs.sh --alter has no setting to add or to delete");
         }
         return new Change(set, deleted);
     }
@@ -84,7 +84,7 @@ final class ConfigTool {
             int equals = part.indexOf('=');
             if (equals < 1) {
                 // The part is not quoted, as it may belong to a password.
-                throw new WrongToolUsageException("part " + (settings.size() + 1)
+                throw new KafkaToolUsageException("part " + (settings.size() + 1)
                         + " of --add-config is not KEY=VALUE; put a value with commas in brackets");
             }
             String value = part.substring(equals + 1).strip();

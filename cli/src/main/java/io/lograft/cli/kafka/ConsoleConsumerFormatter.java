@@ -74,7 +74,7 @@ final class ConsoleConsumerFormatter {
                 case "FloatDeserializer" -> FLOAT;
                 case "DoubleDeserializer" -> DOUBLE;
                 default ->
-                    throw new WrongToolUsageException("deserializer " + deserializer
+                    throw new KafkaToolUsageException("deserializer " + deserializer
                             + " is not supported: use String, Short, Integer, Long, Float, Double or ByteArray, or print"
                             + " the bytes with \"lograft consume TOPIC --output json\"");
             };
@@ -105,12 +105,12 @@ final class ConsoleConsumerFormatter {
         }
     }
 
-    /** Throws {@link WrongToolUsageException} for an unknown property. */
+    /** Throws {@link KafkaToolUsageException} for an unknown property. */
     ConsoleConsumerFormatter(Map<String, String> properties) {
         this.properties = Map.copyOf(properties);
         for (String name : properties.keySet()) {
             if (!KNOWN.contains(name)) {
-                throw new WrongToolUsageException("property " + name + " is not known; there are "
+                throw new KafkaToolUsageException("property " + name + " is not known; there are "
                         + String.join(", ", KNOWN.stream().sorted().toList()));
             }
         }

@@ -2,7 +2,7 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.TranslatedKafkaCommand.step;
 
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Step;
 import java.util.List;
@@ -65,9 +65,9 @@ final class ConsumerGroupsTool {
         line.ignoreWith("state", "members", "offsets");
         line.ignoreWith("members", "offsets");
         if (!line.all("state").isEmpty()) {
-            throw new WrongToolUsageException("--state takes a value only with --list");
+            throw new KafkaToolUsageException("--state takes a value only with --list");
         }
-        Function<CommandResult, String> shape = line.has("state")
+        Function<CliCommandResult, String> shape = line.has("state")
                 ? ConsumerGroupsToolFormatter::state
                 : line.has("members")
                         ? result -> ConsumerGroupsToolFormatter.members(result, line.has("verbose"))
@@ -93,7 +93,7 @@ final class ConsumerGroupsTool {
     private static TranslatedKafkaCommand deleteOffsets(KafkaToolCommandLine line) {
         line.allowOnly("delete-offsets", "group", "topic", "execute");
         if (!line.has("topic")) {
-            throw new WrongToolUsageException("--delete-offsets needs --topic");
+            throw new KafkaToolUsageException("--delete-offsets needs --topic");
         }
         return TranslatedKafkaCommand.by(line, new DeleteGroupOffsetsTool(line.required("group"), line.all("topic")));
     }
@@ -119,7 +119,7 @@ final class ConsumerGroupsTool {
             return resetFromFile(line, groups, lookups);
         }
         if (!line.has("topic") && !line.has("all-topics")) {
-            throw new WrongToolUsageException("--reset-offsets needs --topic or --all-topics");
+            throw new KafkaToolUsageException("--reset-offsets needs --topic or --all-topics");
         }
         String[] to = switch (target) {
             case "to-earliest", "to-latest" -> new String[] {"--" + target};
@@ -150,7 +150,7 @@ final class ConsumerGroupsTool {
                 .collect(Collectors.joining(","));
         for (String group : line.all("group")) {
             if (offsets.apply(group).isEmpty()) {
-                throw new WrongToolUsageException(
+                throw new KafkaToolUsageException(
                         file + " has no offset for group " + group + (line.has("topic") ? " in these topics" : ""));
             }
         }
@@ -178,7 +178,7 @@ final class ConsumerGroupsTool {
 
     private static Step move(KafkaToolCommandLine line, KafkaToolCommandLine.Command command) {
         boolean isWithGroup = line.all("group").size() != 1;
-        Function<CommandResult, String> shape = line.has("export")
+        Function<CliCommandResult, String> shape = line.has("export")
                 ? result -> ConsumerGroupsToolFormatter.exported(result, isWithGroup)
                 : ConsumerGroupsToolFormatter::moved;
         return step(

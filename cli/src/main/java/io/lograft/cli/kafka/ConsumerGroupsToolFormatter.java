@@ -2,7 +2,7 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.broker.text.TerminalEscaper.escapeLine;
 
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.group.GroupJson;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class ConsumerGroupsToolFormatter {
 
     private ConsumerGroupsToolFormatter() {}
 
-    static String names(CommandResult result, boolean isWithState, Set<String> states) {
+    static String names(CliCommandResult result, boolean isWithState, Set<String> states) {
         List<String[]> rows = new ArrayList<>();
         for (GroupJson.Listed group : result.rows(GroupJson.Listed.class)) {
             boolean isInState =
@@ -44,7 +44,7 @@ final class ConsumerGroupsToolFormatter {
         return table(rows, new String[] {"GROUP", "STATE"}, Math.max(WIDTH_MIN, longest) + 10, 20);
     }
 
-    static String offsets(CommandResult result) {
+    static String offsets(CliCommandResult result) {
         GroupJson.Described group = result.as(GroupJson.Described.class);
         Map<String, GroupJson.Member> members = new HashMap<>();
         group.members().forEach(member -> members.put(member.memberId(), member));
@@ -70,7 +70,7 @@ final class ConsumerGroupsToolFormatter {
     }
 
     /** The notice that Kafka prints on the standard error, so that scripts do not take it for a row. */
-    static String idle(CommandResult result) {
+    static String idle(CliCommandResult result) {
         GroupJson.Described group = result.as(GroupJson.Described.class);
         return group.members().isEmpty()
                 ? "\nConsumer group '" + escapeLine(group.group()) + "' has no active members.\n"
@@ -89,7 +89,7 @@ final class ConsumerGroupsToolFormatter {
         return escapeLine(text.orElse("-"));
     }
 
-    static String members(CommandResult result, boolean isVerbose) {
+    static String members(CliCommandResult result, boolean isVerbose) {
         GroupJson.Described group = result.as(GroupJson.Described.class);
         List<String[]> rows = new ArrayList<>();
         for (GroupJson.Member member : group.members()) {
@@ -118,7 +118,7 @@ final class ConsumerGroupsToolFormatter {
                         .collect(Collectors.joining(";"));
     }
 
-    static String state(CommandResult result) {
+    static String state(CliCommandResult result) {
         GroupJson.Described group = result.as(GroupJson.Described.class);
         String[] row = {
             escapeLine(group.group()),
@@ -131,7 +131,7 @@ final class ConsumerGroupsToolFormatter {
         return "\n" + table(List.<String[]>of(row), heads, WIDTH_MIN, 25, 20, 20, 0);
     }
 
-    static String moved(CommandResult result) {
+    static String moved(CliCommandResult result) {
         GroupJson.Reset reset = result.as(GroupJson.Reset.class);
         List<String[]> rows = new ArrayList<>();
         for (GroupJson.Moved move : reset.partitions()) {
@@ -147,7 +147,7 @@ final class ConsumerGroupsToolFormatter {
     }
 
     /** Lines that {@code --from-file} takes. */
-    static String exported(CommandResult result, boolean isWithGroup) {
+    static String exported(CliCommandResult result, boolean isWithGroup) {
         GroupJson.Reset reset = result.as(GroupJson.Reset.class);
         String group = isWithGroup ? OffsetResetCsv.quoted(escapeLine(reset.group())) + "," : "";
         return reset.partitions().stream()

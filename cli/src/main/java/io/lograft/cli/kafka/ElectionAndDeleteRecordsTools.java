@@ -48,7 +48,7 @@ final class ElectionAndDeleteRecordsTools {
     private static Step elect(KafkaToolCommandLine line, String topic, Optional<String> partition) {
         String type = line.required("election-type").toLowerCase(Locale.ROOT);
         if (!type.equals("preferred") && !type.equals("unclean")) {
-            throw new WrongToolUsageException("--election-type " + type + " is neither preferred nor unclean");
+            throw new KafkaToolUsageException("--election-type " + type + " is neither preferred nor unclean");
         }
         return step(
                         line.command("topic", "elect-leader", topic)

@@ -62,7 +62,7 @@ final class GetOffsetsTool {
             case "-6", "earliest-pending-upload" -> tiered(line, requested, GetOffsetsTool::remoteEnd);
             default -> {
                 if (!time.matches("[0-9]{1,18}")) {
-                    throw new WrongToolUsageException("--time " + time + " is not one of latest (-1), earliest (-2),"
+                    throw new KafkaToolUsageException("--time " + time + " is not one of latest (-1), earliest (-2),"
                             + " max-timestamp (-3), and milliseconds since 1970");
                 }
                 yield search(line, requested, Long.parseLong(time));
@@ -84,7 +84,7 @@ final class GetOffsetsTool {
         for (String text : line.required("topic-partitions").split(",", -1)) {
             Matcher rule = RULE.matcher(text.strip());
             if (!rule.matches()) {
-                throw new WrongToolUsageException("'" + text + "' is not like orders, orders:0 or orders:0-2");
+                throw new KafkaToolUsageException("'" + text + "' is not like orders, orders:0 or orders:0-2");
             }
             int from = bound(rule.group(2), bound(rule.group(3), 0));
             int to = rule.group(2) == null ? bound(rule.group(4), Integer.MAX_VALUE) : from + 1;
@@ -102,7 +102,7 @@ final class GetOffsetsTool {
     /** Reads {@code 0,3}. */
     static List<Integer> numbers(String list) {
         if (!list.matches(" *[0-9]{1,9} *(, *[0-9]{1,9} *)*+")) {
-            throw new WrongToolUsageException("'" + list + "' is not a list of numbers like 0,3");
+            throw new KafkaToolUsageException("'" + list + "' is not a list of numbers like 0,3");
         }
         return Pattern.compile(",")
                 .splitAsStream(list)
@@ -159,7 +159,7 @@ final class GetOffsetsTool {
                 .filter(partition -> numbers.test(partition.number()))
                 .forEach(partition -> times.put(new TopicPartition(topic, partition.number()), timeMs)));
         if (times.isEmpty()) {
-            throw new WrongToolUsageException("no partition matches");
+            throw new KafkaToolUsageException("no partition matches");
         }
         try (Consumer consumer = cluster.consumer(
                 ConsumerOptions.builder().isolation(Isolation.UNCOMMITTED).build())) {

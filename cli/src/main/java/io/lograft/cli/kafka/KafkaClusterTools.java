@@ -60,7 +60,7 @@ final class KafkaClusterTools {
                                 new Output.FixedText("Broker " + id + " is no longer registered.\n")));
             }
             default ->
-                throw new WrongToolUsageException(
+                throw new KafkaToolUsageException(
                         "kafka-cluster.sh needs cluster-id, list-endpoints, api-versions or unregister");
         };
     }

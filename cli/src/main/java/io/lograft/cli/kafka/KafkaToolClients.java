@@ -63,11 +63,11 @@ final class KafkaToolClients implements AutoCloseable {
             credentials = switch (protocol()) {
                 case "" -> directory().map(Credentials::of).orElseGet(Credentials::none);
                 case "PLAINTEXT" -> Credentials.none();
-                case "SSL" -> KafkaCredentials.ofTls(line.settings());
+                case "SSL" -> KafkaCredentialsTranslator.ofTls(line.settings());
                 case "SASL_SSL" ->
-                    KafkaCredentials.isKerberos(line.settings())
+                    KafkaCredentialsTranslator.isKerberos(line.settings())
                             ? throughTunnel()
-                            : KafkaCredentials.ofSasl(line.settings());
+                            : KafkaCredentialsTranslator.ofSasl(line.settings());
                 default -> throughTunnel();
             };
             String clientId = line.settings().getOrDefault("client.id", "").strip();
@@ -81,7 +81,7 @@ final class KafkaToolClients implements AutoCloseable {
      * discovers the other brokers for failover.
      */
     private Credentials throughTunnel() {
-        KafkaCredentials.checkSasl(line.settings());
+        KafkaCredentialsTranslator.checkSasl(line.settings());
         FoundListener found = first(bootstrapAddresses(), Optional.empty())
                 .orElseThrow(() -> new CliFailure(
                         "UNAVAILABLE",
@@ -91,7 +91,7 @@ final class KafkaToolClients implements AutoCloseable {
                 found.cluster().brokers().stream().map(broker -> Utils.formatAddress(broker.host(), broker.port()));
         List<String> listeners =
                 Stream.concat(Stream.of(found.address()), others).distinct().toList();
-        tunnel = new SaslTunnel(KafkaCredentials.dialer(line.settings()), listeners, err);
+        tunnel = new SaslTunnel(KafkaCredentialsTranslator.dialer(line.settings()), listeners, err);
         return tunnel.credentials();
     }
 
@@ -102,7 +102,7 @@ final class KafkaToolClients implements AutoCloseable {
     private String protocol() {
         String protocol = line.settings().getOrDefault(PROTOCOL, "").strip().toUpperCase(Locale.ROOT);
         if (!protocol.matches("|PLAINTEXT|SSL|SASL_PLAINTEXT|SASL_SSL")) {
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     PROTOCOL + " is " + protocol + "; brokers speak PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL");
         }
         return protocol;

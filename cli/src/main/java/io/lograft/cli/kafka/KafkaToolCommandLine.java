@@ -61,7 +61,7 @@ record KafkaToolCommandLine(
         List<String> values = all(names);
         if (values.stream().distinct().count() > 1) {
             if (!LAST_VALUE_WINS.contains(names[0])) {
-                throw new WrongToolUsageException(tool + " takes --" + names[0] + " only once");
+                throw new KafkaToolUsageException(tool + " takes --" + names[0] + " only once");
             }
             String note = "--" + names[0] + " is repeated; its last value counts";
             if (!notes.contains(note)) {
@@ -73,14 +73,14 @@ record KafkaToolCommandLine(
 
     /** Returns the value of a required option, or throws if it is missing. */
     String required(String... names) {
-        return one(names).orElseThrow(() -> new WrongToolUsageException(tool + " needs --" + names[0]));
+        return one(names).orElseThrow(() -> new KafkaToolUsageException(tool + " needs --" + names[0]));
     }
 
     /** Returns which of these actions is given. Throws unless there is exactly one. */
     String action(String... names) {
         List<String> given = Stream.of(names).filter(this::has).toList();
         if (given.size() != 1) {
-            throw new WrongToolUsageException(tool + " needs exactly one of --" + String.join(", --", names));
+            throw new KafkaToolUsageException(tool + " needs exactly one of --" + String.join(", --", names));
         }
         return given.get(0);
     }
@@ -103,7 +103,7 @@ record KafkaToolCommandLine(
             if (!name.equals(action)
                     && !COMMON_OPTIONS.contains(name)
                     && !List.of(allowed).contains(name)) {
-                throw new WrongToolUsageException(
+                throw new KafkaToolUsageException(
                         tool + " does not take --" + name + " with " + (has(action) ? "--" : "") + action);
             }
         }
@@ -113,7 +113,7 @@ record KafkaToolCommandLine(
     void atMostOne(String... names) {
         List<String> given = Stream.of(names).filter(this::has).toList();
         if (given.size() > 1) {
-            throw new WrongToolUsageException("--" + String.join(" and --", given) + " exclude each other");
+            throw new KafkaToolUsageException("--" + String.join(" and --", given) + " exclude each other");
         }
     }
 

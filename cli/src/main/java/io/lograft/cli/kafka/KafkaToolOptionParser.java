@@ -97,7 +97,7 @@ final class KafkaToolOptionParser {
     }
 
     /**
-     * Reads a command line; throws {@link WrongToolUsageException}, with one line for a person, for an unknown option.
+     * Reads a command line; throws {@link KafkaToolUsageException}, with one line for a person, for an unknown option.
      */
     KafkaToolCommandLine parse(List<String> arguments, KafkaToolLookups lookups) {
         Map<String, List<String>> values = new LinkedHashMap<>();
@@ -115,11 +115,11 @@ final class KafkaToolOptionParser {
             String[] parts = argument.replaceFirst("--?", "").split("=", 2);
             String name = find(parts[0]);
             if (name.equals("help")) {
-                throw WrongToolUsageException.help(usage());
+                throw KafkaToolUsageException.help(usage());
             }
             Option option = options.get(name);
             if (option.isRefused()) {
-                throw new WrongToolUsageException(tool + " does not take --" + name + " here: " + option.why());
+                throw new KafkaToolUsageException(tool + " does not take --" + name + " here: " + option.why());
             }
             String next = i + 1 < arguments.size() ? arguments.get(i + 1) : null;
             String value = null;
@@ -132,11 +132,11 @@ final class KafkaToolOptionParser {
                 i++;
             }
             if (value == null && option.kind() == Kind.VALUE) {
-                throw new WrongToolUsageException("--" + name + " needs a value");
+                throw new KafkaToolUsageException("--" + name + " needs a value");
             }
             if (option.kind() == Kind.FLAG) {
                 if (value != null && !value.equals("true")) {
-                    throw new WrongToolUsageException("--" + name + " takes no value");
+                    throw new KafkaToolUsageException("--" + name + " takes no value");
                 }
                 value = "";
             }
@@ -178,7 +178,7 @@ final class KafkaToolOptionParser {
         boolean changesNothing = isReadOnly
                 || Stream.of("list", "describe", "generate", "verify").anyMatch(line::has);
         if (!changesNothing || word.contains("=") || word.equalsIgnoreCase("false")) {
-            throw new WrongToolUsageException("'" + word + "' is not the value of any option of " + tool);
+            throw new KafkaToolUsageException("'" + word + "' is not the value of any option of " + tool);
         }
         line.notes().add("'" + word + "' ignored: it is not the value of any option");
     }
@@ -200,7 +200,7 @@ final class KafkaToolOptionParser {
                 .filter(name -> name.startsWith(written))
                 .toList();
         if (begun.size() != 1 || written.isEmpty()) {
-            throw new WrongToolUsageException("--" + written + " is not an option of " + tool + "; "
+            throw new KafkaToolUsageException("--" + written + " is not an option of " + tool + "; "
                     + (begun.isEmpty() ? usage() : "it may be one of " + names(begun)));
         }
         return begun.get(0);

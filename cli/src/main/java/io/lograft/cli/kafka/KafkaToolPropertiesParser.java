@@ -19,7 +19,7 @@ final class KafkaToolPropertiesParser {
         try {
             return SettingsText.properties(text);
         } catch (IllegalArgumentException e) {
-            throw new WrongToolUsageException(file + " is not a properties file: " + e.getMessage());
+            throw new KafkaToolUsageException(file + " is not a properties file: " + e.getMessage());
         }
     }
 
@@ -29,7 +29,7 @@ final class KafkaToolPropertiesParser {
         for (String word : words) {
             int equals = word.indexOf('=');
             if (equals < 1) {
-                throw new WrongToolUsageException("'" + word + "' is not KEY=VALUE");
+                throw new KafkaToolUsageException("'" + word + "' is not KEY=VALUE");
             }
             settings.put(word.substring(0, equals).strip(), word.substring(equals + 1));
         }
@@ -40,7 +40,7 @@ final class KafkaToolPropertiesParser {
     static boolean takeFlag(Map<String, String> settings, String name, boolean otherwise) {
         String value = settings.remove(name);
         if (value != null && !value.strip().matches("(?i)true|false")) {
-            throw new WrongToolUsageException(name + "=" + value + " is neither true nor false");
+            throw new KafkaToolUsageException(name + "=" + value + " is neither true nor false");
         }
         return value == null ? otherwise : Boolean.parseBoolean(value.strip());
     }

@@ -13,22 +13,23 @@ record KafkaToolTopicSelector(KafkaToolCommandLine line, KafkaToolLookups lookup
 
     /** Returns the topics that match {@code --topic}, or all topics without that option. */
     List<String> names() {
-        Optional<String> asked = line.one("topic");
-        return asked.isEmpty() ? all() : matching(asked.get());
+        Optional<String> requested = line.one("topic");
+        return requested.isEmpty() ? all() : matching(requested.get());
     }
 
     List<String> all() {
         return lookups.topics(line).stream().filter(this::isWanted).toList();
     }
 
-    List<String> matching(String asked) {
-        if (NAME.matcher(asked).matches() && !line.has("if-exists")) {
-            return isWanted(asked) ? List.of(asked) : List.of();
+    List<String> matching(String requested) {
+        if (NAME.matcher(requested).matches() && !line.has("if-exists")) {
+            return isWanted(requested) ? List.of(requested) : List.of();
         }
-        Pattern pattern = NAME.matcher(asked).matches() ? Pattern.compile(asked, Pattern.LITERAL) : pattern(asked);
+        Pattern pattern =
+                NAME.matcher(requested).matches() ? Pattern.compile(requested, Pattern.LITERAL) : pattern(requested);
         List<String> found = all().stream().filter(pattern.asMatchPredicate()).toList();
         if (found.isEmpty() && !line.has("if-exists")) {
-            throw new WrongToolUsageException("no topic matches '" + asked + "'");
+            throw new KafkaToolUsageException("no topic matches '" + requested + "'");
         }
         return found;
     }
@@ -43,7 +44,7 @@ record KafkaToolTopicSelector(KafkaToolCommandLine line, KafkaToolLookups lookup
         try {
             return Pattern.compile(text.strip().replace(',', '|'));
         } catch (PatternSyntaxException e) {
-            throw new WrongToolUsageException("--topic '" + text + "' is neither a name nor a pattern");
+            throw new KafkaToolUsageException("--topic '" + text + "' is neither a name nor a pattern");
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.lograft.cli.kafka;
 
 import io.lograft.broker.app.logging.LoggingSetup;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.EscapingPrintStream;
 import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.KafkaOptsVariable;
@@ -66,7 +66,7 @@ public final class KafkaTools {
                     Map.entry("kafka-delete-records", ElectionAndDeleteRecordsTools::deletions),
                     Map.entry("kafka-consumer-groups", ConsumerGroupsTool::groups),
                     Map.entry("kafka-share-groups", ShareGroupTool::groups),
-                    Map.entry("kafka-console-share-consumer", ShareConsumerTool::consume),
+                    Map.entry("kafka-console-share-consumer", ConsoleShareConsumerTool::consume),
                     Map.entry("kafka-transactions", TransactionTool::transactions),
                     Map.entry("kafka-reassign-partitions", ReassignPartitionsTool::reassign),
                     Map.entry("kafka-console-producer", ProducerAndConsumerTools::produce),
@@ -120,7 +120,7 @@ public final class KafkaTools {
         return TOOLS.keySet();
     }
 
-    /** Translates a command line; throws {@link WrongToolUsageException}. */
+    /** Translates a command line; throws {@link KafkaToolUsageException}. */
     static TranslatedKafkaCommand translate(String tool, List<String> arguments, KafkaToolLookups lookups) {
         if (tool.equals("kafka-run-class") && !arguments.isEmpty()) {
             String className = arguments.get(0);
@@ -128,7 +128,7 @@ public final class KafkaTools {
             return translate(named, arguments.subList(1, arguments.size()), lookups);
         }
         if (!TOOLS.containsKey(tool)) {
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     "there is no " + tool + " here, but " + String.join(", ", TOOLS.keySet()));
         }
         return TOOLS.get(tool).apply(arguments, lookups);
@@ -145,7 +145,7 @@ public final class KafkaTools {
             translation.line().notes().forEach(note -> err.println("note: " + note));
             status = run(translation);
             out.flushChecked();
-        } catch (WrongToolUsageException e) {
+        } catch (KafkaToolUsageException e) {
             if (e.isHelp()) {
                 out.print(e.getMessage() + "\n");
             } else {
@@ -229,13 +229,13 @@ public final class KafkaTools {
      * for only some partitions.
      */
     private int run(Step step, Output.Formatted shape, Credentials credentials) {
-        List<CommandResult> results = new ArrayList<>();
+        List<CliCommandResult> results = new ArrayList<>();
         ByteArrayOutputStream heldBack = new ByteArrayOutputStream();
         PrintStream notes =
                 step.isHarmless().isPresent() ? new PrintStream(heldBack, true, StandardCharsets.UTF_8) : err;
         int status = command(
                 step, credentials, KafkaToolOutputFormat.ofResults(results::add), CommandOutputStream.to(out), notes);
-        Optional<CommandResult> result = results.stream()
+        Optional<CliCommandResult> result = results.stream()
                 .filter(printed -> printed.document().isPresent())
                 .findFirst();
         result.map(shape.stdout()).ifPresent(out::print);
@@ -288,13 +288,13 @@ public final class KafkaTools {
             try (InputStream in = Files.newInputStream(Path.of(file))) {
                 byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
                 if (bytes.length > FILE_BYTES_MAX) {
-                    throw new WrongToolUsageException(file + " is larger than " + FILE_BYTES_MAX + " bytes");
+                    throw new KafkaToolUsageException(file + " is larger than " + FILE_BYTES_MAX + " bytes");
                 }
                 return SettingsText.lenient(bytes);
             } catch (NoSuchFileException e) {
-                throw new WrongToolUsageException("there is no file " + file);
+                throw new KafkaToolUsageException("there is no file " + file);
             } catch (IOException e) {
-                throw new WrongToolUsageException("file " + file + " cannot be read: " + FileErrorMessages.text(e));
+                throw new KafkaToolUsageException("file " + file + " cannot be read: " + FileErrorMessages.text(e));
             }
         }
     }

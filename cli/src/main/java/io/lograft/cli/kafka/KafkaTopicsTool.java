@@ -94,13 +94,13 @@ final class KafkaTopicsTool {
         line.ignoreWith("list", CREATE_OPTIONS);
         line.ignoreWith("list", "if-exists");
         line.allowOnly("list", "topic", "exclude-internal");
-        Pattern asked = KafkaToolTopicSelector.pattern(line.one("topic").orElse(".*"));
+        Pattern requested = KafkaToolTopicSelector.pattern(line.one("topic").orElse(".*"));
         boolean isWithInternal = !line.has("exclude-internal");
         return TranslatedKafkaCommand.of(
                 line,
                 step(
                         line.command("topic", "list"),
-                        result -> TopicsToolFormatter.names(result, asked.asMatchPredicate(), isWithInternal)));
+                        result -> TopicsToolFormatter.names(result, requested.asMatchPredicate(), isWithInternal)));
     }
 
     private static TranslatedKafkaCommand describe(KafkaToolCommandLine line, KafkaToolTopicSelector topics) {
@@ -139,7 +139,7 @@ final class KafkaTopicsTool {
                 "delete-config");
         boolean hasConfigs = line.has("config") || line.has("delete-config");
         if (!line.has("topic") || (!line.has("partitions") && !hasConfigs)) {
-            throw new WrongToolUsageException("kafka-topics.sh --alter needs --topic and --partitions");
+            throw new KafkaToolUsageException("kafka-topics.sh --alter needs --topic and --partitions");
         }
         List<String> names = topics.names();
         List<Step> steps = new ArrayList<>();
@@ -168,7 +168,7 @@ final class KafkaTopicsTool {
     private static TranslatedKafkaCommand.Work placedPartitions(KafkaToolCommandLine line, List<String> names) {
         List<List<Integer>> replicas = assignment(line);
         if (!line.required("partitions").equals(Integer.toString(replicas.size()))) {
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     "--replica-assignment has to list as many partitions as --partitions says");
         }
         return (clients, out) -> {
@@ -189,7 +189,7 @@ final class KafkaTopicsTool {
         line.ignoreWith("delete", "if-not-exists", "replication-factor");
         line.allowOnly("delete", "topic", "if-exists", "exclude-internal");
         if (!line.has("topic")) {
-            throw new WrongToolUsageException("kafka-topics.sh needs --topic");
+            throw new KafkaToolUsageException("kafka-topics.sh needs --topic");
         }
         return TranslatedKafkaCommand.of(
                 line,

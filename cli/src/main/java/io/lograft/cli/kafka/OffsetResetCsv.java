@@ -29,18 +29,18 @@ final class OffsetResetCsv {
                 text.lines().map(String::strip).filter(each -> !each.isEmpty()).toList()) {
             Matcher cells = LINE.matcher(line);
             if (!cells.matches()) {
-                throw new WrongToolUsageException(
+                throw new KafkaToolUsageException(
                         file + " has a line '" + line + "', which is neither like orders,0,4 nor billing,orders,0,4");
             }
             if (cells.group(1) == null && groups.isEmpty()) {
-                throw new WrongToolUsageException(
+                throw new KafkaToolUsageException(
                         file + " has a line '" + line + "' without a group; name it by --group");
             }
             for (String group : cells.group(1) == null ? groups : List.of(unquoted(cells.group(1)))) {
                 Row row = new Row(
                         group, cells.group(2), Integer.parseInt(cells.group(3)), Long.parseLong(cells.group(4)));
                 if (rows.add(row) && !places.add(new Row(group, row.topic(), row.partition(), 0))) {
-                    throw new WrongToolUsageException(file + " has two offsets for " + row.topic() + "-"
+                    throw new KafkaToolUsageException(file + " has two offsets for " + row.topic() + "-"
                             + row.partition() + " of group " + group);
                 }
             }

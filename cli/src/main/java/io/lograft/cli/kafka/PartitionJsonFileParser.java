@@ -27,7 +27,7 @@ final class PartitionJsonFileParser {
         String topic() {
             JsonElement topic = field("topic");
             if (!topic.isJsonPrimitive() || !topic.getAsString().matches("[A-Za-z0-9._-]+")) {
-                throw new WrongToolUsageException(location + ": \"topic\" is " + topic + ", not the name of a topic");
+                throw new KafkaToolUsageException(location + ": \"topic\" is " + topic + ", not the name of a topic");
             }
             return topic.getAsString();
         }
@@ -51,13 +51,13 @@ final class PartitionJsonFileParser {
                     return number.longValueExact();
                 }
             }
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     location + ": \"" + name + "\" is " + value + ", not a whole number from " + min + " on");
         }
 
         private JsonElement field(String name) {
             if (!fields.has(name)) {
-                throw new WrongToolUsageException(location + " has no \"" + name + "\"");
+                throw new KafkaToolUsageException(location + " has no \"" + name + "\"");
             }
             return fields.get(name);
         }
@@ -81,14 +81,14 @@ final class PartitionJsonFileParser {
             count++;
             String place = file + ": entry " + count;
             if (!element.isJsonObject()) {
-                throw new WrongToolUsageException(place + " is not an object");
+                throw new KafkaToolUsageException(place + " is not an object");
             }
             Item item = new Item(place, element.getAsJsonObject());
             String name = item.topic() + "-" + item.partition();
             if (seen.add(name)) {
                 items.add(item);
             } else if (!mayRepeat) {
-                throw new WrongToolUsageException(file + " names partition " + name + " twice");
+                throw new KafkaToolUsageException(file + " names partition " + name + " twice");
             }
         }
         return items;
@@ -101,16 +101,16 @@ final class PartitionJsonFileParser {
         } catch (JsonParseException e) {
             String place =
                     String.valueOf(e.getMessage()).replaceFirst("(?s).*?( at line [0-9]+ column [0-9]+|$).*", "$1");
-            throw new WrongToolUsageException(file + " is not a JSON object with \"partitions\"" + place);
+            throw new KafkaToolUsageException(file + " is not a JSON object with \"partitions\"" + place);
         }
         JsonElement partitions =
                 document.isJsonObject() ? document.getAsJsonObject().get("partitions") : null;
         if (partitions == null || !partitions.isJsonArray()) {
-            throw new WrongToolUsageException(file + " is not a JSON object with \"partitions\"");
+            throw new KafkaToolUsageException(file + " is not a JSON object with \"partitions\"");
         }
         JsonElement version = document.getAsJsonObject().get("version");
         if (version != null && !version.toString().matches("\"?1([.]0*)?\"?")) {
-            throw new WrongToolUsageException(file + " has version " + version + "; only version 1 is known");
+            throw new KafkaToolUsageException(file + " has version " + version + "; only version 1 is known");
         }
         return partitions.getAsJsonArray();
     }

@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.perf.PerfJson;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,7 +15,7 @@ final class PerfTestToolFormatter {
 
     private PerfTestToolFormatter() {}
 
-    static String produced(CommandResult result) {
+    static String produced(CliCommandResult result) {
         PerfJson.Produced produced = result.as(PerfJson.Produced.class);
         PerfJson.Throughput run = produced.throughput();
         PerfJson.Latency latency = produced.acknowledged().latencyMs();
@@ -35,7 +35,7 @@ final class PerfTestToolFormatter {
     }
 
     /** Formats a consumer's result. No group is joined, so the whole time counts as fetch time. */
-    static String consumed(CommandResult result, boolean isWithHead, Instant end) {
+    static String consumed(CliCommandResult result, boolean isWithHead, Instant end) {
         PerfJson.Throughput run = result.as(PerfJson.Consumed.class).throughput();
         double seconds = run.seconds();
         double mebibytes = run.bytes() / MEBIBYTE;

@@ -90,7 +90,7 @@ final class ProducerAndConsumerTools {
                 producer.take("delivery.timeout.ms").map(ms -> seconds("delivery.timeout.ms", ms)));
         producer.noteIgnored();
         return new TranslatedKafkaCommand(
-                line, new TopicAutoCreator(topic), List.of(step(command, Output.PASSTHROUGH)));
+                line, new KafkaToolAutoCreateTrigger(topic), List.of(step(command, Output.PASSTHROUGH)));
     }
 
     /** Merges a file's properties with those of {@code --property}, which take precedence. */
@@ -133,7 +133,7 @@ final class ProducerAndConsumerTools {
     static TranslatedKafkaCommand consume(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = CONSUMER.parse(arguments, lookups);
         if (line.has("topic") == line.has("include")) {
-            throw new WrongToolUsageException("kafka-console-consumer.sh needs --topic or --include, and not both");
+            throw new KafkaToolUsageException("kafka-console-consumer.sh needs --topic or --include, and not both");
         }
         line.ignoreWith("offset", "from-beginning");
         ClientConfigTranslator consumer = new ClientConfigTranslator(line);
@@ -154,7 +154,7 @@ final class ProducerAndConsumerTools {
         consumer.noteIgnored();
         return new TranslatedKafkaCommand(
                 line,
-                (clients, out) -> created.forEach(topic -> new TopicAutoCreator(topic).run(clients, out)),
+                (clients, out) -> created.forEach(topic -> new KafkaToolAutoCreateTrigger(topic).run(clients, out)),
                 List.of(step(command, new Output.Records(format))));
     }
 
@@ -166,7 +166,7 @@ final class ProducerAndConsumerTools {
             case "read_committed" -> "committed";
             case "read_uncommitted" -> "uncommitted";
             default ->
-                throw new WrongToolUsageException(
+                throw new KafkaToolUsageException(
                         "the isolation level " + level + " is neither read_committed nor read_uncommitted");
         };
     }
@@ -175,7 +175,7 @@ final class ProducerAndConsumerTools {
         Optional<String> setting = consumer.take("group.id").filter(id -> !id.isEmpty());
         Optional<String> option = line.one("group");
         if (option.isPresent() && setting.isPresent() && !option.equals(setting)) {
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     "--group " + option.get() + " and group.id=" + setting.get() + " name different groups");
         }
         return option.or(() -> setting);
@@ -192,11 +192,11 @@ final class ProducerAndConsumerTools {
         }
         String reset = setting.orElse(line.has("from-beginning") ? "earliest" : "latest");
         if (!reset.equals("earliest") && !reset.equals("latest")) {
-            throw new WrongToolUsageException("auto.offset.reset=" + reset + ": only earliest and latest are supported;"
+            throw new KafkaToolUsageException("auto.offset.reset=" + reset + ": only earliest and latest are supported;"
                     + " \"lograft consume TOPIC --timestamp T\" begins at a time");
         }
         if (line.has("from-beginning") && reset.equals("latest")) {
-            throw new WrongToolUsageException("--from-beginning and auto.offset.reset=latest exclude each other");
+            throw new KafkaToolUsageException("--from-beginning and auto.offset.reset=latest exclude each other");
         }
         return reset.equals("earliest") && !line.has("offset");
     }
@@ -205,7 +205,7 @@ final class ProducerAndConsumerTools {
         line.one("formatter")
                 .filter(name -> !FORMATTERS.contains(name.substring(name.lastIndexOf('.') + 1)))
                 .ifPresent(name -> {
-                    throw new WrongToolUsageException("--formatter " + name + " is not supported: leave it out, or use"
+                    throw new KafkaToolUsageException("--formatter " + name + " is not supported: leave it out, or use"
                             + " \"lograft consume TOPIC --format F\"");
                 });
         // As in Kafka, a name alone has an empty value.
@@ -235,7 +235,7 @@ final class ProducerAndConsumerTools {
         producer.noteIgnored();
         return new TranslatedKafkaCommand(
                 line,
-                new TopicAutoCreator(line.required("topic")),
+                new KafkaToolAutoCreateTrigger(line.required("topic")),
                 List.of(step(command, PerfTestToolFormatter::produced)));
     }
 
@@ -269,7 +269,7 @@ final class ProducerAndConsumerTools {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException e) {
-            throw new WrongToolUsageException(name + " " + text + " is not a number");
+            throw new KafkaToolUsageException(name + " " + text + " is not a number");
         }
     }
 }

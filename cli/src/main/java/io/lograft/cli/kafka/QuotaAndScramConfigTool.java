@@ -91,7 +91,7 @@ record QuotaAndScramConfigTool(List<ConfigEntity> entities) {
             return quotas(change);
         }
         if (!hasPasswords() || !keys.stream().allMatch(QuotaAndScramConfigTool::isMechanism)) {
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     "SCRAM credentials belong to one named user, and are changed apart from quotas");
         }
         return passwords(change);
@@ -117,7 +117,7 @@ record QuotaAndScramConfigTool(List<ConfigEntity> entities) {
         try {
             return Double.parseDouble(value);
         } catch (NumberFormatException e) {
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     key + " is neither SCRAM-SHA-256, SCRAM-SHA-512, nor a quota with a number as its value");
         }
     }
@@ -128,7 +128,7 @@ record QuotaAndScramConfigTool(List<ConfigEntity> entities) {
         change.set().forEach((key, value) -> {
             Matcher parts = CREDENTIAL.matcher(value);
             if (!parts.matches()) {
-                throw new WrongToolUsageException(key + " is not like [iterations=8192,password=secret]");
+                throw new KafkaToolUsageException(key + " is not like [iterations=8192,password=secret]");
             }
             int iterations = parts.group(1) == null ? -1 : Integer.parseInt(parts.group(1));
             ScramCredentialInfo info = new ScramCredentialInfo(

@@ -4,7 +4,7 @@ import static io.lograft.cli.kafka.TranslatedKafkaCommand.step;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionMoveProgress;
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.reassign.ReassignJson;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -82,23 +82,23 @@ final class ReassignPartitionsTool {
         return line.required("reassignment-json-file");
     }
 
-    private static String proposed(CommandResult result) {
+    private static String proposed(CliCommandResult result) {
         ReassignJson.Proposal plan = result.as(ReassignJson.Proposal.class);
         return "Current partition replica assignment\n" + Json.write(plan.current())
                 + "\n\nProposed partition reassignment configuration\n" + Json.write(plan.proposed()) + "\n";
     }
 
-    private static String begun(CommandResult result) {
-        ReassignJson.Executed answer = result.as(ReassignJson.Executed.class);
-        String begun = accepted(answer.results());
-        return "Current partition replica assignment\n\n" + Json.write(answer.previous())
+    private static String begun(CliCommandResult result) {
+        ReassignJson.Executed response = result.as(ReassignJson.Executed.class);
+        String begun = accepted(response.results());
+        return "Current partition replica assignment\n\n" + Json.write(response.previous())
                 + "\n\nSave this to use as the --reassignment-json-file option during rollback\n"
                 + (begun.isEmpty()
                         ? ""
                         : "Successfully started partition reassignment" + plural(begun) + " for " + begun + "\n");
     }
 
-    private static String verified(CommandResult result) {
+    private static String verified(CliCommandResult result) {
         StringBuilder out = new StringBuilder("Status of partition reassignment:\n");
         for (ReassignJson.TargetStatus partition :
                 result.as(ReassignJson.Status.class).file().orElseThrow()) {
@@ -116,14 +116,14 @@ final class ReassignPartitionsTool {
         return out.toString();
     }
 
-    private static String cancelled(CommandResult result) {
+    private static String cancelled(CliCommandResult result) {
         String cancelled = accepted(result.as(ReassignJson.Cancelled.class).results());
         return cancelled.isEmpty()
                 ? "None of the specified partition moves are active.\n"
                 : "Successfully cancelled partition reassignment" + plural(cancelled) + " for: " + cancelled + "\n";
     }
 
-    private static String inProgress(CommandResult result) {
+    private static String inProgress(CliCommandResult result) {
         List<PartitionMoveProgress.MoveState> moves =
                 result.as(ReassignJson.Status.class).underWay();
         return moves.isEmpty()
@@ -147,10 +147,10 @@ final class ReassignPartitionsTool {
                 some.stream().filter(one -> !others.contains(one)).toList());
     }
 
-    private static String accepted(List<ReassignJson.PartitionResult> answers) {
-        return answers.stream()
+    private static String accepted(List<ReassignJson.PartitionResult> responses) {
+        return responses.stream()
                 .filter(ReassignJson.PartitionResult::accepted)
-                .map(answer -> answer.partition().toString())
+                .map(response -> response.partition().toString())
                 .collect(Collectors.joining(","));
     }
 

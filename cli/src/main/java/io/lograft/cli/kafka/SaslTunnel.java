@@ -76,8 +76,8 @@ final class SaslTunnel implements AutoCloseable {
     private void forward(SocketChannel client) {
         try (client;
                 Socket broker = dial()) {
-            InputStream answers = broker.getInputStream();
-            start(() -> copy(answers, Channels.newOutputStream(client)));
+            InputStream responses = broker.getInputStream();
+            start(() -> copy(responses, Channels.newOutputStream(client)));
             copy(Channels.newInputStream(client), broker.getOutputStream());
         } catch (IOException failed) {
             report(failed);

@@ -38,7 +38,7 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
                 "reset-offsets", option, "group", "all-groups", "topic", "all-topics", "dry-run", "execute", "export");
         line.atMostOne("topic", "all-topics");
         if (!option.equals("from-file") && !line.has("topic") && !line.has("all-topics")) {
-            throw new WrongToolUsageException("--reset-offsets needs --topic or --all-topics");
+            throw new KafkaToolUsageException("--reset-offsets needs --topic or --all-topics");
         }
         return new ShareGroupResetPlanner(
                 line.all("topic"),
@@ -61,7 +61,7 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
         try {
             return Math.max(0, TimestampParser.parseUtc(text).toEpochMilli());
         } catch (IllegalArgumentException e) {
-            throw new WrongToolUsageException("--to-datetime " + text + ": " + e.getMessage());
+            throw new KafkaToolUsageException("--to-datetime " + text + ": " + e.getMessage());
         }
     }
 
@@ -106,10 +106,10 @@ record ShareGroupResetPlanner(List<String> topics, Target target) {
     }
 
     private static Map<TopicPartition, Long> lookUp(Admin admin, Set<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, OffsetSpec> asked =
+        Map<TopicPartition, OffsetSpec> requested =
                 partitions.stream().collect(Collectors.toMap(partition -> partition, any -> spec));
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        await(admin.listOffsets(asked).all()).forEach((partition, found) -> offsets.put(partition, found.offset()));
+        await(admin.listOffsets(requested).all()).forEach((partition, found) -> offsets.put(partition, found.offset()));
         return offsets;
     }
 }

@@ -99,7 +99,7 @@ final class ShareGroupTool {
         line.allowOnly("describe", "group", "all-groups", "state", "members", "offsets", "verbose");
         line.atMostOne("state", "members", "offsets");
         if (!line.all("state").isEmpty()) {
-            throw new WrongToolUsageException("--state takes a value only with --list");
+            throw new KafkaToolUsageException("--state takes a value only with --list");
         }
         ShareGroupsToolFormatter shapes = new ShareGroupsToolFormatter(line.has("verbose"));
         return (clients, group, out) -> {
@@ -143,7 +143,7 @@ final class ShareGroupTool {
         String group = line.required("group");
         Set<String> topics = new TreeSet<>(line.all("topic"));
         if (topics.isEmpty() || topics.stream().anyMatch(topic -> topic.contains(":"))) {
-            throw new WrongToolUsageException("--delete-offsets needs --topic, and takes only whole topics");
+            throw new KafkaToolUsageException("--delete-offsets needs --topic, and takes only whole topics");
         }
         return (clients, out) -> {
             var result = clients.admin().deleteShareGroupOffsets(group, topics);

@@ -2,7 +2,7 @@ package io.lograft.cli.kafka;
 
 import io.lograft.broker.report.ClusterJson.Partition;
 import io.lograft.broker.text.TerminalEscaper;
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.topic.TopicJson;
 import io.lograft.model.ErrorCode;
 import java.util.Base64;
@@ -47,17 +47,17 @@ final class TopicsToolFormatter {
         return partition.isr().size();
     }
 
-    static String names(CommandResult result, Predicate<String> asked, boolean isWithInternal) {
+    static String names(CliCommandResult result, Predicate<String> requested, boolean isWithInternal) {
         return result.rows(TopicJson.Listed.class).stream()
                 .filter(topic -> isWithInternal || !topic.internal())
                 .map(TopicJson.Listed::name)
-                .filter(asked)
+                .filter(requested)
                 .sorted()
                 .map(name -> name + "\n")
                 .collect(Collectors.joining());
     }
 
-    static String description(CommandResult result, DescribeFilter filter) {
+    static String description(CliCommandResult result, DescribeFilter filter) {
         StringBuilder out = new StringBuilder();
         for (TopicJson.Described topic : result.rows(TopicJson.Described.class)) {
             if (filter.isOverridesOnly() && !hasOverrides(topic)) {
@@ -121,16 +121,16 @@ final class TopicsToolFormatter {
     /**
      * {@code topic:partition:offset} lines.
      *
-     * @param asked the partitions of each topic
+     * @param requested the partitions of each topic
      */
     static String offsets(
-            CommandResult result, Map<String, IntPredicate> asked, Function<Partition, Optional<Long>> field) {
+            CliCommandResult result, Map<String, IntPredicate> requested, Function<Partition, Optional<Long>> field) {
         StringBuilder out = new StringBuilder();
         for (TopicJson.Described topic : result.rows(TopicJson.Described.class)) {
             String name = topic.name();
             for (Partition partition : topic.partitions()) {
                 int number = partition.partition();
-                if (asked.get(name).test(number)) {
+                if (requested.get(name).test(number)) {
                     // Without a leader there is no offset, and Kafka leaves the field empty.
                     String offset = field.apply(partition).map(String::valueOf).orElse("");
                     out.append(name + ":" + number + ":" + offset + "\n");
@@ -140,15 +140,15 @@ final class TopicsToolFormatter {
         return out.toString();
     }
 
-    static String elections(CommandResult result) {
-        TopicJson.Elections answer = result.as(TopicJson.Elections.class);
-        String held = partitions(answer, TopicJson.Election::held);
-        String needless = partitions(answer, TopicsToolFormatter::isNeedless);
+    static String elections(CliCommandResult result) {
+        TopicJson.Elections response = result.as(TopicJson.Elections.class);
+        String held = partitions(response, TopicJson.Election::held);
+        String needless = partitions(response, TopicsToolFormatter::isNeedless);
         return (held.isEmpty() ? "" : "Successfully completed leader election for partitions " + held + "\n")
                 + (needless.isEmpty() ? "" : "Valid replica already elected for partitions " + needless + "\n");
     }
 
-    static boolean areElectionsHeldOrNeedless(CommandResult result) {
+    static boolean areElectionsHeldOrNeedless(CliCommandResult result) {
         return result.as(TopicJson.Elections.class).partitions().stream()
                 .allMatch(election -> election.error().isEmpty() || isNeedless(election));
     }
@@ -157,16 +157,16 @@ final class TopicsToolFormatter {
         return election.error().equals(Optional.of(ErrorCode.ELECTION_NOT_NEEDED));
     }
 
-    private static String partitions(TopicJson.Elections answer, Predicate<TopicJson.Election> which) {
-        return answer.partitions().stream()
+    private static String partitions(TopicJson.Elections response, Predicate<TopicJson.Election> which) {
+        return response.partitions().stream()
                 .filter(which)
-                .map(election -> answer.topic() + "-" + election.partition())
+                .map(election -> response.topic() + "-" + election.partition())
                 .collect(Collectors.joining(", "));
     }
 
-    static String deletion(CommandResult result) {
-        TopicJson.LogStart answer = result.as(TopicJson.LogStart.class);
-        return "partition: " + answer.topic() + "-" + answer.partition() + "\tlow_watermark: " + answer.logStart()
+    static String deletion(CliCommandResult result) {
+        TopicJson.LogStart response = result.as(TopicJson.LogStart.class);
+        return "partition: " + response.topic() + "-" + response.partition() + "\tlow_watermark: " + response.logStart()
                 + "\n";
     }
 

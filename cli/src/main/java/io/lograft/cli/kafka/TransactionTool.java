@@ -42,7 +42,7 @@ final class TransactionTool {
                     case "find-hanging" -> findHanging(line);
                     case "forceTerminateTransaction" -> terminate(line);
                     default ->
-                        throw new WrongToolUsageException("kafka-transactions.sh needs list, describe,"
+                        throw new KafkaToolUsageException("kafka-transactions.sh needs list, describe,"
                                 + " describe-producers, abort, find-hanging or forceTerminateTransaction");
                 });
     }
@@ -88,7 +88,7 @@ final class TransactionTool {
         Optional<Long> producerId = number(line, "producer-id", 0, Long.MAX_VALUE);
         Optional<Long> epoch = number(line, "producer-epoch", 0, Short.MAX_VALUE);
         if (producerId.isEmpty() || epoch.isEmpty()) {
-            throw new WrongToolUsageException(
+            throw new KafkaToolUsageException(
                     "kafka-transactions.sh abort needs --start-offset, or --producer-id and --producer-epoch");
         }
         long coordinatorEpoch =
@@ -117,7 +117,7 @@ final class TransactionTool {
     private static TranslatedKafkaCommand.Work findHanging(KafkaToolCommandLine line) {
         line.allowOnly("find-hanging", "topic", "partition", "broker-id", "max-transaction-timeout");
         if (!line.has("topic") && (line.has("partition") || !line.has("broker-id"))) {
-            throw new WrongToolUsageException("kafka-transactions.sh find-hanging needs --topic"
+            throw new KafkaToolUsageException("kafka-transactions.sh find-hanging needs --topic"
                     + (line.has("partition") ? " with --partition" : " or --broker-id"));
         }
         long minutes =
@@ -166,7 +166,7 @@ final class TransactionTool {
         return new TopicPartition(
                 line.required("topic"),
                 index(line, "partition")
-                        .orElseThrow(() -> new WrongToolUsageException(line.tool() + " needs --partition")));
+                        .orElseThrow(() -> new KafkaToolUsageException(line.tool() + " needs --partition")));
     }
 
     private static Optional<Integer> index(KafkaToolCommandLine line, String name) {
@@ -178,11 +178,11 @@ final class TransactionTool {
             try {
                 long number = Long.parseLong(text.strip());
                 if (number < min || number > max) {
-                    throw new WrongToolUsageException("--" + name + " " + text + " is not from " + min + " to " + max);
+                    throw new KafkaToolUsageException("--" + name + " " + text + " is not from " + min + " to " + max);
                 }
                 return number;
             } catch (NumberFormatException e) {
-                throw new WrongToolUsageException("--" + name + " " + text + " is not a whole number");
+                throw new KafkaToolUsageException("--" + name + " " + text + " is not a whole number");
             }
         });
     }

@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliCommandResult;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,8 @@ record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> s
      * @param shape turns its output into that of Kafka's tool
      * @param isHarmless tells by the result of a command that failed whether Kafka's tool would call it a success
      */
-    record Step(List<String> command, Output shape, Optional<Predicate<CommandResult>> isHarmless) {
-        Step harmlessIf(Predicate<CommandResult> result) {
+    record Step(List<String> command, Output shape, Optional<Predicate<CliCommandResult>> isHarmless) {
+        Step harmlessIf(Predicate<CliCommandResult> result) {
             return new Step(command, shape, Optional.of(result));
         }
     }
@@ -52,7 +52,7 @@ record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> s
          * @param stdout returns the text for standard output
          * @param stderr returns the text for standard error
          */
-        record Formatted(Function<CommandResult, String> stdout, Function<CommandResult, String> stderr)
+        record Formatted(Function<CliCommandResult, String> stdout, Function<CliCommandResult, String> stderr)
                 implements Output {}
 
         /** A fixed text, if the command succeeds. */
@@ -79,15 +79,15 @@ record TranslatedKafkaCommand(KafkaToolCommandLine line, Work work, List<Step> s
     }
 
     /** Creates a step whose result is formatted for standard output. */
-    static Step step(KafkaToolCommandLine.Command command, Function<CommandResult, String> stdout) {
+    static Step step(KafkaToolCommandLine.Command command, Function<CliCommandResult, String> stdout) {
         return step(command, stdout, result -> "");
     }
 
     /** Creates a step whose result is formatted for both standard output and standard error. */
     static Step step(
             KafkaToolCommandLine.Command command,
-            Function<CommandResult, String> stdout,
-            Function<CommandResult, String> stderr) {
+            Function<CliCommandResult, String> stdout,
+            Function<CliCommandResult, String> stderr) {
         return step(command, new Output.Formatted(stdout, stderr));
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.cli.kubernetes;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.Deadline;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
@@ -35,7 +35,7 @@ final class AddVotersCommand extends KubernetesSubcommand {
     private int wanted;
 
     @Override
-    CommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
+    CliCommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
         context.err().println("waiting until all pods of " + name + " are up to date and ready");
         awaitRollout(api, name, POLL_MS, context.err());
         try (Lograft cluster = context.connect()) {
@@ -43,7 +43,7 @@ final class AddVotersCommand extends KubernetesSubcommand {
             QuorumResizePlan plan = QuorumResizePlan.toGrow(transfer.voters(), wanted);
             transfer.execute(plan);
             record AddedVoters(List<Integer> brokerIds) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new AddedVoters(plan.added()), Amount.past(plan.added().size(), "voter") + " added");
         }
     }

@@ -1,8 +1,8 @@
 package io.lograft.cli.kubernetes;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.reassign.BrokerDecommissioner;
 import io.lograft.client.Admin;
@@ -52,7 +52,7 @@ final class CheckHelmUpgradeCommand extends KubernetesSubcommand {
     private int voterCount;
 
     @Override
-    CommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
+    CliCommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
         int present = api.replicas(name);
         List<Boolean> isReady = new ArrayList<>();
         for (int pod = 0; pod < Math.min(present, wanted); pod++) {
@@ -69,7 +69,7 @@ final class CheckHelmUpgradeCommand extends KubernetesSubcommand {
             throw new CliFailure(ErrorCode.UNSAFE_CHANGE.name(), "nothing was changed: " + String.join("; ", risks));
         }
         record Resizing(int brokersBefore, int brokersAfter) {}
-        return CommandResult.of(new Resizing(present, wanted), "the change is safe");
+        return CliCommandResult.of(new Resizing(present, wanted), "the change is safe");
     }
 
     /**

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
         name = "kubernetes",
         description = "Steps that the Helm chart runs in its pods.",
         subcommands = {
-            IssueSecretsCommand.class,
+            IssueKubernetesSecretsCommand.class,
             PreparePodCommand.class,
             CheckHelmUpgradeCommand.class,
             AddVotersCommand.class

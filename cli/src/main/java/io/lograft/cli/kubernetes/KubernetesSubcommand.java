@@ -1,7 +1,7 @@
 package io.lograft.cli.kubernetes;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -31,5 +31,5 @@ abstract class KubernetesSubcommand implements Callable<Integer> {
         return 0;
     }
 
-    abstract CommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException;
+    abstract CliCommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException;
 }

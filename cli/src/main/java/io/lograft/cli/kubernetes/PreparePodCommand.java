@@ -1,8 +1,8 @@
 package io.lograft.cli.kubernetes;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.Deadline;
 import io.lograft.client.tls.TlsFiles;
 import java.io.IOException;
@@ -63,7 +63,7 @@ final class PreparePodCommand extends KubernetesSubcommand {
     private Path out;
 
     @Override
-    CommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
+    CliCommandResult run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
         Optional<String> rack =
                 node == null ? Optional.empty() : api.nodeLabel(node, rackLabel).filter(value -> !value.isEmpty());
         if (node != null && rack.isEmpty()) {
@@ -77,7 +77,7 @@ final class PreparePodCommand extends KubernetesSubcommand {
             linkCertificates(context, Files.createDirectories(out.resolve("security")));
         }
         record Prepared(int brokerId, Optional<String> rack) {}
-        return CommandResult.of(
+        return CliCommandResult.of(
                 new Prepared(id, rack),
                 "prepared broker " + id + rack.map(value -> " in rack " + value).orElse(""));
     }

@@ -1,6 +1,6 @@
 /**
  * The load and the audit that {@code perf}, {@code perf failover} and {@code quickstart} share.
- * {@link io.lograft.cli.load.LoadRateLimiter} sends records when they are due,
+ * {@link io.lograft.cli.load.LoadTestRateLimiter} sends records when they are due,
  * {@link io.lograft.cli.load.LoadTestAckStats} counts what became of them, and
  * {@link io.lograft.cli.load.RecordSequenceVerifier} checks that each came back once and in order.
  *

@@ -1,6 +1,6 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,7 +24,7 @@ public final class BrokerStartupProgress {
      */
     public boolean observe(ReadyProbe.Readiness state, Duration cpu) {
         boolean isOwnWork =
-                state.equals(ReadyProbe.NO_RESPONSE) || state.waits().contains(StartupWait.LOG_RECOVERY);
+                state.equals(ReadyProbe.NO_RESPONSE) || state.waits().contains(StartupWaitReason.LOG_RECOVERY);
         boolean isProgress =
                 seen.add(state) || (isOwnWork && cpu.minus(countedCpu).compareTo(WORK_STEP) >= 0);
         if (isProgress) {

@@ -1,13 +1,13 @@
 package io.lograft.cli.local;
 
+import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.broker.app.process.ProcessIdentity;
-import io.lograft.broker.app.process.ProcessState;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.broker.BrokerLauncher;
 import io.lograft.cli.security.CertificateAuthorityDirectory;
 import io.lograft.client.Credentials;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.model.Amount;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -351,8 +351,8 @@ public final class LocalCluster {
      */
     public void useRemoteStorage(Map<String, String> settings) throws IOException {
         Map<String, String> present = layout.remoteStorage();
-        String url = settings.get(RemoteSettingTable.REMOTE_URL.key());
-        String presentUrl = present.getOrDefault(RemoteSettingTable.REMOTE_URL.key(), url);
+        String url = settings.get(RemoteStorageSettingTable.REMOTE_URL.key());
+        String presentUrl = present.getOrDefault(RemoteStorageSettingTable.REMOTE_URL.key(), url);
         if (!presentUrl.equals(url)) {
             throw new CliFailure(
                     "INVALID_CONFIG",
@@ -364,8 +364,8 @@ public final class LocalCluster {
                     "the cluster in " + layout.directory()
                             + " is running without these settings of remote storage; run \"lograft local stop\" first");
         }
-        if (url.startsWith(RemoteStorageOptions.DIRECTORY)) {
-            Files.createDirectories(Path.of(url.substring(RemoteStorageOptions.DIRECTORY.length())));
+        if (url.startsWith(LocalStartRemoteStorageOptions.DIRECTORY)) {
+            Files.createDirectories(Path.of(url.substring(LocalStartRemoteStorageOptions.DIRECTORY.length())));
         }
         Files.createDirectories(layout.directory());
         Files.write(
@@ -481,7 +481,7 @@ public final class LocalCluster {
     /** Waits until the broker's process has ended, and kills it when the time is over. */
     private void awaitEnd(int brokerId, Duration timeout) throws IOException, InterruptedException {
         Optional<ProcessHandle> process = process(brokerId);
-        BooleanSupplier hasEnded = () -> process.isEmpty() || ProcessState.of(process.get()) == ProcessState.ENDED;
+        BooleanSupplier hasEnded = () -> process.isEmpty() || OsProcessState.of(process.get()) == OsProcessState.ENDED;
         if (!new Deadline(timeout).until(hasEnded, POLL_MS)) {
             ProcessTerminator.kill(process.orElseThrow());
             Deadline.unlimited().until(hasEnded, POLL_MS);

@@ -1,9 +1,9 @@
 package io.lograft.cli.local;
 
 import io.lograft.broker.report.SentinelOptionals;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.local.LocalCluster.BrokerStatus;
 import io.lograft.cli.security.CredentialFiles;
@@ -109,7 +109,7 @@ public final class LocalClusterCommand implements Callable<Integer> {
                             paramLabel = "KEY=VALUE",
                             description = "A setting for every broker. It is kept in their files for later starts.")
                     List<String> sets,
-            @Mixin RemoteStorageOptions remoteStorage)
+            @Mixin LocalStartRemoteStorageOptions remoteStorage)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         if (brokers != null && brokers == 0) {
@@ -136,7 +136,7 @@ public final class LocalClusterCommand implements Callable<Integer> {
         Optional<String> registry = cluster.registryUrls();
         Optional<String> rest = cluster.restUrls();
         CliContext context = CliContext.of(spec);
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Started(
                         cluster.brokerCount(),
                         started,
@@ -180,7 +180,7 @@ public final class LocalClusterCommand implements Callable<Integer> {
     int stop(@Mixin ClusterOptions place) throws IOException, InterruptedException {
         List<Integer> stopped = LocalCluster.open(place.directory, place.port()).stop(TIMEOUT);
         CliContext context = CliContext.of(spec);
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Stopped(stopped),
                 stopped.isEmpty() ? "No broker was running." : Amount.of(stopped.size(), "broker") + " stopped."));
         return 0;
@@ -200,7 +200,7 @@ public final class LocalClusterCommand implements Callable<Integer> {
                 broker.pid() < 0 ? "-" : broker.pid(),
                 broker.address(),
                 broker.memoryBytes() < 0 ? "-" : broker.memoryBytes() >> 20));
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Status(brokers.stream().map(LocalClusterCommand::json).toList()), table));
         return 0;
     }
@@ -212,8 +212,8 @@ public final class LocalClusterCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         long pid = LocalCluster.open(place.directory, place.port()).kill(brokerId);
         CliContext context = CliContext.of(spec);
-        context.print(
-                CommandResult.of(new Killed(brokerId, pid), "Broker " + brokerId + " killed (process " + pid + ")."));
+        context.print(CliCommandResult.of(
+                new Killed(brokerId, pid), "Broker " + brokerId + " killed (process " + pid + ")."));
         return 0;
     }
 
@@ -227,7 +227,7 @@ public final class LocalClusterCommand implements Callable<Integer> {
         cluster.restart(brokerId, TIMEOUT);
         long tookMs = (System.nanoTime() - start) / 1_000_000;
         CliContext context = CliContext.of(spec);
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Restarted(brokerId, tookMs),
                 String.format(
                         Locale.ROOT,

@@ -1,6 +1,6 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -17,7 +17,7 @@ import java.util.Set;
  */
 public final class ReadyProbe {
     /** A broker's response to the readiness probe: one human-readable line, and the reasons why it is still waiting. */
-    public record Readiness(String text, Set<StartupWait> waits) {}
+    public record Readiness(String text, Set<StartupWaitReason> waits) {}
 
     static final Readiness NO_RESPONSE = new Readiness("its HTTP port does not answer", Set.of());
 
@@ -71,21 +71,21 @@ public final class ReadyProbe {
     /** Returns the broker's readiness message, or the reason why there is none. */
     public static Readiness state(InetSocketAddress http) {
         try {
-            String answer = request(http, RESPONSE_BYTES_MAX);
-            int body = Math.max(0, answer.indexOf("\r\n\r\n"));
-            String text = answer.substring(body).strip().lines().findFirst().orElse("its HTTP port gives no reason");
-            return new Readiness(text, waitsIn(answer.substring(0, body)));
+            String response = request(http, RESPONSE_BYTES_MAX);
+            int body = Math.max(0, response.indexOf("\r\n\r\n"));
+            String text = response.substring(body).strip().lines().findFirst().orElse("its HTTP port gives no reason");
+            return new Readiness(text, waitsIn(response.substring(0, body)));
         } catch (IOException e) {
             return NO_RESPONSE;
         }
     }
 
-    private static Set<StartupWait> waitsIn(String headers) {
+    private static Set<StartupWaitReason> waitsIn(String headers) {
         return headers.lines()
                 .map(line -> line.split(":", 2))
-                .filter(header -> header.length == 2 && header[0].equalsIgnoreCase(StartupWait.HEADER))
+                .filter(header -> header.length == 2 && header[0].equalsIgnoreCase(StartupWaitReason.HEADER))
                 .findFirst()
-                .map(header -> StartupWait.ofHeader(header[1]))
+                .map(header -> StartupWaitReason.ofHeader(header[1]))
                 .orElse(Set.of());
     }
 

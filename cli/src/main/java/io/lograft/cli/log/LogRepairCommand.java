@@ -3,9 +3,9 @@ package io.lograft.cli.log;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ final class LogRepairCommand implements Callable<Integer> {
         return 0;
     }
 
-    private CommandResult run() {
+    private CliCommandResult run() {
         try {
             Path given = path.toRealPath();
             Path root = Files.exists(given.resolve(IDENTITY))
@@ -91,7 +91,7 @@ final class LogRepairCommand implements Callable<Integer> {
         }
     }
 
-    private static CommandResult repair(LogDirectory directory, List<TopicPartition> names) {
+    private static CliCommandResult repair(LogDirectory directory, List<TopicPartition> names) {
         List<RepairedLog> repaired = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         for (TopicPartition name : names) {
@@ -106,7 +106,7 @@ final class LogRepairCommand implements Callable<Integer> {
         }
         List<String> lines =
                 repaired.stream().flatMap(log -> describe(log).lines()).toList();
-        return CommandResult.of(repaired, out -> {
+        return CliCommandResult.of(repaired, out -> {
                     lines.forEach(out::println);
                     if (lines.isEmpty() && failures.isEmpty()) {
                         out.println(

@@ -1,8 +1,8 @@
 package io.lograft.cli.metadata;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Main;
 import io.lograft.cli.OwnerOnlyFileWriter;
@@ -51,7 +51,7 @@ final class MetadataBackupCommands {
         private Path file;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException {
             OwnerOnlyFileWriter.check(file);
             byte[] backup = cluster.admin().operations().saveMetadata();
             if (cluster.admin().describeCluster().controllerId() < 0) {
@@ -60,7 +60,7 @@ final class MetadataBackupCommands {
             // A backup has the hashes of all passwords.
             OwnerOnlyFileWriter.write(file, backup);
             record Saved(String file, int bytes) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Saved(file.toString(), backup.length),
                     "saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
         }
@@ -114,7 +114,7 @@ final class MetadataBackupCommands {
                     new MetadataQuorumRestorer.Request(
                             backup(), Optional.ofNullable(configFile), sets, !isMeant, ignoresRemoteStorage),
                     context.environment());
-            context.print(CommandResult.of(
+            context.print(CliCommandResult.of(
                     new Restored(
                             isMeant,
                             founded.clusterId(),
@@ -238,7 +238,7 @@ final class MetadataBackupCommands {
         private List<Integer> gone = new ArrayList<>();
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             Admin admin = cluster.admin();
             // Replicas may have moved to a broker that had none at the time of the backup.
             List<Integer> missing = admin.describeCluster().brokers().stream()
@@ -265,7 +265,7 @@ final class MetadataBackupCommands {
                 }
             }
             record Resumed(int elected, List<String> offline) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                             new Resumed(
                                     elected, left.stream().map(Object::toString).toList()),
                             Amount.past(elected, "leader") + " elected")

@@ -1,7 +1,7 @@
 package io.lograft.cli.metadata;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
@@ -50,9 +50,9 @@ public final class MetadataQuorumCommand extends ParentOnlyCommand {
                 boolean hasNewDirectory) {}
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             QuorumDescription quorum = cluster.admin().describeQuorum();
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Quorum(
                             quorum.leaderId(),
                             quorum.term(),
@@ -119,10 +119,10 @@ public final class MetadataQuorumCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft metadata upgrade"})
     static final class Upgrade extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             int version = cluster.admin().operations().upgradeMetadata();
             record Upgraded(int metadataVersion) {}
-            return CommandResult.of(new Upgraded(version), "the metadata version is " + version)
+            return CliCommandResult.of(new Upgraded(version), "the metadata version is " + version)
                     .then(() -> warnOfTakenNames(context, cluster));
         }
 

@@ -1,8 +1,8 @@
 package io.lograft.cli.metadata;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Deadline;
 import io.lograft.client.Admin;
@@ -98,9 +98,9 @@ final class VoterCommands {
         }
 
         /** Tells the new state of the broker, and what the operator has to do next. */
-        final CommandResult changed(QuorumDescription.Change change, String state) {
+        final CliCommandResult changed(QuorumDescription.Change change, String state) {
             int count = change.voters().size();
-            return CommandResult.of(change, out -> {
+            return CliCommandResult.of(change, out -> {
                 out.println("broker " + id + " is " + state);
                 out.println(
                         count % 2 == 0
@@ -137,12 +137,12 @@ final class VoterCommands {
         private CommandSpec spec;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
             QuorumDescription.Change change = id == null
                     ? cluster.admin().transferMetadataLeadership(timeout)
                     : cluster.admin().transferMetadataLeadership(id, timeout);
-            return CommandResult.of(change, "the controller is broker " + change.leaderId());
+            return CliCommandResult.of(change, "the controller is broker " + change.leaderId());
         }
     }
 
@@ -153,7 +153,7 @@ final class VoterCommands {
             footer = {"", "Example:", "  lograft metadata add-voter 4"})
     static final class AddVoter extends Change {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
             return changed(carryOut(context, admin, "adding", admin::addVoterAsync), "a voter");
         }
@@ -166,7 +166,7 @@ final class VoterCommands {
             footer = {"", "Example:", "  lograft metadata remove-voter 1"})
     static final class RemoveVoter extends Change {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
             return changed(carryOut(context, admin, "removing", admin::removeVoterAsync), "no longer a voter");
         }
@@ -182,11 +182,11 @@ final class VoterCommands {
             footer = {"", "Example:", "  lograft metadata replace-voter 2"})
     static final class ReplaceVoter extends Change {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
             boolean isReplaced = carryOut(context, admin, "replacing", admin::replaceVoterAsync);
             record Replacement(int brokerId, boolean replaced) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Replacement(id, isReplaced),
                     "voter " + id + (isReplaced ? " was replaced, and votes again" : " works; nothing was changed"));
         }

@@ -1,9 +1,9 @@
 package io.lograft.cli.migration;
 
 import io.lograft.cli.migration.files.DamagedLogException;
+import io.lograft.cli.migration.files.ImportedReplicaSummary;
 import io.lograft.cli.migration.files.KafkaReplicaBatchReader;
 import io.lograft.cli.migration.files.KafkaReplicaFiles;
-import io.lograft.cli.migration.files.KafkaReplicaSummary;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,23 +22,23 @@ import java.util.Set;
  * @param best the summary of the most complete replica
  * @param others the replicas to read if the best one is damaged
  */
-record ImportSourcePartition(KafkaReplicaSummary best, List<KafkaReplicaFiles> others) {
+record ImportSourcePartition(ImportedReplicaSummary best, List<KafkaReplicaFiles> others) {
 
     /**
      * Chooses the best replica: the longest of those with the latest leader epoch, which have all committed records.
      */
     static ImportSourcePartition of(List<KafkaReplicaFiles> copies, Set<Long> committing) throws IOException {
-        List<KafkaReplicaSummary> summaries = new ArrayList<>();
+        List<ImportedReplicaSummary> summaries = new ArrayList<>();
         for (KafkaReplicaFiles copy : copies) {
-            summaries.add(KafkaReplicaSummary.of(copy, committing));
+            summaries.add(ImportedReplicaSummary.of(copy, committing));
         }
-        summaries.sort(Comparator.comparingInt((KafkaReplicaSummary summary) -> -summary.lastEpoch())
+        summaries.sort(Comparator.comparingInt((ImportedReplicaSummary summary) -> -summary.lastEpoch())
                 .thenComparingLong(summary -> -summary.endOffset())
                 .thenComparing(summary -> summary.damage() != null)
                 .thenComparingLong(summary -> summary.copy().logStart()));
         return new ImportSourcePartition(
                 summaries.get(0),
-                summaries.stream().skip(1).map(KafkaReplicaSummary::copy).toList());
+                summaries.stream().skip(1).map(ImportedReplicaSummary::copy).toList());
     }
 
     long firstOffset() {

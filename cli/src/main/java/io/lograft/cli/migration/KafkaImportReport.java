@@ -1,8 +1,8 @@
 package io.lograft.cli.migration;
 
 import io.lograft.broker.report.Json;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.migration.files.KafkaConsumerOffsetsReader;
 import io.lograft.client.Operations;
@@ -113,7 +113,7 @@ final class KafkaImportReport {
 
     void print() {
         partitions.sort(Comparator.comparing(PartitionImporter.Result::partition));
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Imported(
                         partitions.stream().map(KafkaImportReport::json).toList(),
                         groups.stream()

@@ -1,9 +1,9 @@
 package io.lograft.cli.mirror;
 
 import io.lograft.cli.ByteRateConverter;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorAdmin;
@@ -104,28 +104,28 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorSubcommand {
     private boolean isDryRun;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException {
         MirrorAdmin mirrors = cluster.admin().mirrors();
         NewMirror mirror = mirror();
         List<String> notes = new ArrayList<>();
-        MirrorPlan made;
+        MirrorPlan created;
         if (!isReverse) {
-            made = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
+            created = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
         } else {
-            made = mirrors.plan(mirror);
+            created = mirrors.plan(mirror);
             ReverseMirrorPreparer preparer = new ReverseMirrorPreparer(
-                    cluster, made, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
+                    cluster, created, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
             if (isDryRun) {
                 notes.addAll(preparer.preview());
             } else {
                 preparer.prepare();
-                made = mirrors.create(mirror);
+                created = mirrors.create(mirror);
                 notes.addAll(preparer.finish());
             }
         }
-        notes.addAll(made.notes());
-        MirrorPlan plan = new MirrorPlan(made.topics(), made.groups(), made.aclCount(), notes);
-        return CommandResult.of(plan, out -> print(out, plan));
+        notes.addAll(created.notes());
+        MirrorPlan plan = new MirrorPlan(created.topics(), created.groups(), created.aclCount(), notes);
+        return CliCommandResult.of(plan, out -> print(out, plan));
     }
 
     private NewMirror mirror() {
@@ -173,6 +173,6 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorSubcommand {
         out.println((isDryRun ? "would create" : "created") + " mirror " + name + " with " + Amount.of(count, "topic")
                 + (copiesAcls || copiesUsers ? ", " + Amount.of(plan.aclCount(), "ACL") : "") + " and "
                 + Amount.of(plan.groups().size(), "group"));
-        MirrorTableFormatter.printNotes(out, plan.notes());
+        MirrorStatusFormatter.printNotes(out, plan.notes());
     }
 }

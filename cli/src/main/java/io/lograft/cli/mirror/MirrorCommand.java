@@ -4,9 +4,9 @@ import io.lograft.broker.report.Json;
 import io.lograft.broker.report.MirrorJson;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.ByteRateConverter;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
@@ -53,8 +53,8 @@ public final class MirrorCommand extends ParentOnlyCommand {
         /** Its one field is named by what was done, such as "paused". */
         private record Done(@Json.Flat Map<String, String> mirror) {}
 
-        CommandResult done(String what) {
-            return CommandResult.of(new Done(Map.of(what, name)), what + " mirror " + name);
+        CliCommandResult done(String what) {
+            return CliCommandResult.of(new Done(Map.of(what, name)), what + " mirror " + name);
         }
     }
 
@@ -65,7 +65,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft mirror list"})
     static final class ListMirrors extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             List<MirrorDescription> all = cluster.admin().mirrors().list();
             TextTable table = new TextTable(
                     "MIRROR", "SOURCE", "STATE", "TOPICS", "GROUPS", "LAG", "LAG-SECONDS", "FAILED-PARTITIONS");
@@ -75,10 +75,10 @@ public final class MirrorCommand extends ParentOnlyCommand {
                     mirror.state(),
                     MirrorJson.topicCount(mirror),
                     mirror.groupCount(),
-                    MirrorTableFormatter.number(mirror.lagRecords()),
-                    MirrorTableFormatter.seconds(mirror.lag()),
+                    MirrorStatusFormatter.number(mirror.lagRecords()),
+                    MirrorStatusFormatter.seconds(mirror.lag()),
                     MirrorJson.failedCount(mirror)));
-            return CommandResult.of(all.stream().map(MirrorJson::summary).toList(), table);
+            return CliCommandResult.of(all.stream().map(MirrorJson::summary).toList(), table);
         }
     }
 
@@ -89,9 +89,9 @@ public final class MirrorCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft mirror describe old"})
     static final class DescribeMirror extends MirrorSubcommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             MirrorDescription mirror = cluster.admin().mirrors().describe(name);
-            return CommandResult.of(MirrorJson.of(mirror), out -> {
+            return CliCommandResult.of(MirrorJson.of(mirror), out -> {
                 out.println("mirror " + name + " from " + mirror.options().source() + ": " + mirror.state());
                 if (!mirror.options().schemaRegistry().isEmpty()) {
                     out.println("schemas come from " + mirror.options().schemaRegistry());
@@ -106,8 +106,8 @@ public final class MirrorCommand extends ParentOnlyCommand {
                 mirror.offsetsAge()
                         .ifPresent(age -> out.println("the offsets of " + Amount.of(mirror.groupCount(), "group")
                                 + " were copied " + Amount.ofSeconds(age.toSeconds()) + " ago"));
-                out.print(MirrorTableFormatter.partitions(mirror.partitions()));
-                MirrorTableFormatter.printNotes(out, mirror.notes());
+                out.print(MirrorStatusFormatter.partitions(mirror.partitions()));
+                MirrorStatusFormatter.printNotes(out, mirror.notes());
             });
         }
     }
@@ -125,7 +125,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
         private List<String> topics = List.of();
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             MirrorAdmin mirrors = cluster.admin().mirrors();
             List<TopicPartition> partitions = mirrors.describe(name).partitions().stream()
                     .map(MirrorDescription.Partition::partition)
@@ -151,7 +151,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
                     .filter(one -> one.difference().isPresent())
                     .map(MirrorAdmin.Comparison::partition)
                     .toList();
-            return CommandResult.of(all.stream().map(MirrorJson::of).toList(), table)
+            return CliCommandResult.of(all.stream().map(MirrorJson::of).toList(), table)
                     .then(() -> {
                         if (!differing.isEmpty()) {
                             throw new CliFailure(
@@ -181,7 +181,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
         private MirrorAdmin.AccessScope access;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             if (throttle == null && access == null) {
                 throw wrongUsage("name a change with --throttle or --access");
             }
@@ -202,7 +202,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft mirror pause old"})
     static final class PauseMirror extends MirrorSubcommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().mirrors().pause(name);
             return done("paused");
         }
@@ -215,7 +215,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft mirror resume old"})
     static final class ResumeMirror extends MirrorSubcommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().mirrors().resume(name);
             return done("resumed");
         }
@@ -239,15 +239,15 @@ public final class MirrorCommand extends ParentOnlyCommand {
             return Duration.ofSeconds(seconds);
         }
 
-        static CommandResult result(CliContext context, MirrorAdmin.Ending answer) {
+        static CliCommandResult result(CliContext context, MirrorAdmin.Ending answer) {
             List<MirrorAdmin.GroupToRewind> groups = answer.groupsAtRisk().stream()
                     .map(group -> new MirrorAdmin.GroupToRewind(
                             group.group(), group.topics(), context.againstThisCluster(group.command())))
                     .toList();
             MirrorAdmin.Ending ending = new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups);
-            return CommandResult.of(MirrorJson.of(ending), out -> {
-                out.print(MirrorTableFormatter.partitions(ending.partitions()));
-                MirrorTableFormatter.printNotes(out, ending.notes());
+            return CliCommandResult.of(MirrorJson.of(ending), out -> {
+                out.print(MirrorStatusFormatter.partitions(ending.partitions()));
+                MirrorStatusFormatter.printNotes(out, ending.notes());
                 if (!groups.isEmpty()) {
                     out.println("These groups could skip records. Rewind them before their consumers start:");
                     groups.forEach(group -> out.println("  " + TerminalEscaper.escapeLine(group.command())));
@@ -266,7 +266,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft mirror promote old"})
     static final class PromoteMirror extends ChangeOverCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             return result(context, cluster.admin().mirrors().promote(name, topics, timeout()));
         }
     }
@@ -281,7 +281,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft mirror failover old"})
     static final class FailOverMirror extends ChangeOverCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             return result(context, cluster.admin().mirrors().failOver(name, topics, timeout()));
         }
     }
@@ -293,7 +293,7 @@ public final class MirrorCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft mirror delete old"})
     static final class DeleteMirror extends MirrorSubcommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().mirrors().delete(name);
             return done("deleted");
         }

@@ -1,8 +1,8 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ProgressPrinter;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Consumer;
@@ -110,7 +110,7 @@ final class PerfConsumeCommand implements Callable<Integer> {
                 Optional.ofNullable(payloads).map(PerfConsumeCommand::json),
                 run.isClean() && run.isComplete(),
                 settings);
-        context.print(CommandResult.of(document, out -> {
+        context.print(CliCommandResult.of(document, out -> {
             out.println("Topic " + topic + ": " + settings.text());
             TextTable table = new TextTable("FIGURE", "VALUE");
             stats.addTo(table);

@@ -1,8 +1,8 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Consumer;
 import io.lograft.client.Lograft;
@@ -97,7 +97,7 @@ final class PerfJoinCommand implements Callable<Integer> {
         table.row("least", PerfThroughputStats.decimal(sorted[0]));
         table.row("most", PerfThroughputStats.decimal(sorted[sorted.length - 1]));
         record Joined(String test, int runs, double firstMs, double medianMs, double minMs, double maxMs) {}
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Joined(
                         "join",
                         runs,

@@ -1,9 +1,9 @@
 package io.lograft.cli.perf;
 
 import io.lograft.broker.report.Json;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ProgressPrinter;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Consumer;
@@ -167,7 +167,7 @@ final class PerfLatencyCommand implements Callable<Integer> {
     private void print(CliContext context, TopicDurabilitySettings settings, PerfLatencyTracker ledger) {
         PerfLatencyTracker.Outcome outcome = ledger.outcome();
         PerfLatencyTracker.Outcome warmUp = ledger.warmUpOutcome();
-        context.print(CommandResult.of(json(settings, ledger, outcome, warmUp), out -> {
+        context.print(CliCommandResult.of(json(settings, ledger, outcome, warmUp), out -> {
             out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", " + PerfThroughputStats.decimal(rate)
                     + " records/s wanted");
             TextTable latencies = new TextTable("LATENCY MS", "ACKNOWLEDGED", "END TO END");

@@ -1,7 +1,7 @@
 package io.lograft.cli.perf;
 
 import io.lograft.cli.ProgressPrinter;
-import io.lograft.cli.load.LoadRateLimiter;
+import io.lograft.cli.load.LoadTestRateLimiter;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Producer;
@@ -78,7 +78,7 @@ final class PerfLatencyRun {
         reader.start();
         try {
             PerfValueSource.FixedSize values = new PerfValueSource.FixedSize(runId, load.sizeBytes());
-            new LoadRateLimiter(startNs, load.recordsPerSecond())
+            new LoadTestRateLimiter(startNs, load.recordsPerSecond())
                     .run(load.total(), values::next, (number, value, dueNs, nowNs) -> send(value, progress));
             producer.flush();
             while (!ledger.isSettled(System.nanoTime())) {

@@ -1,7 +1,7 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.load.LoadRateLimiter;
 import io.lograft.cli.load.LoadTestAckStats;
+import io.lograft.cli.load.LoadTestRateLimiter;
 import io.lograft.client.LograftException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ final class PerfLatencyTracker {
     private static final byte MISSING = 8;
 
     private final Schedule schedule;
-    private final LoadRateLimiter pacer;
+    private final LoadTestRateLimiter pacer;
     private final PerfPayload payload = new PerfPayload();
     private final byte[] states;
     private final long[] acknowledgedNs;
@@ -103,7 +103,7 @@ final class PerfLatencyTracker {
 
     PerfLatencyTracker(Schedule schedule, int unsettledMax) {
         this.schedule = schedule;
-        this.pacer = new LoadRateLimiter(schedule.startNs(), schedule.recordsPerSecond());
+        this.pacer = new LoadTestRateLimiter(schedule.startNs(), schedule.recordsPerSecond());
         this.states = new byte[unsettledMax];
         this.acknowledgedNs = new long[unsettledMax];
     }

@@ -1,8 +1,8 @@
 package io.lograft.cli.perf;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ProgressPrinter;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.load.LoadTestAckStats;
@@ -102,7 +102,7 @@ final class PerfProduceCommand implements Callable<Integer> {
             TopicDurabilitySettings settings = writeOptions.prepare(cluster.admin(), topic);
             BrokerCpuSampler brokerCpu = cpuOptions.open(cluster.admin());
             ProducerOptions options = writeOptions.producer(spec);
-            try (PerfProducer sink = sink(cluster, options);
+            try (PerfProducerAdapter sink = sink(cluster, options);
                     PerfValueSource source = source()) {
                 LoadTestAckStats warmUp = warmUp(sink, source, context);
                 if (warmUp.failedCount() > 0) {
@@ -147,12 +147,12 @@ final class PerfProduceCommand implements Callable<Integer> {
         }
     }
 
-    private PerfProducer sink(Lograft cluster, ProducerOptions options) {
+    private PerfProducerAdapter sink(Lograft cluster, ProducerOptions options) {
         if (transactionalId != null) {
             Duration length = Duration.ofMillis(transactionMs == null ? TRANSACTION_MS_DEFAULT : transactionMs);
             return new TransactionalPerfProducer(cluster, transactionalId, length, options);
         }
-        return isNamed ? PerfProducer.named(cluster, options) : PerfProducer.plain(cluster, options);
+        return isNamed ? PerfProducerAdapter.named(cluster, options) : PerfProducerAdapter.plain(cluster, options);
     }
 
     private PerfValueSource source() throws IOException {
@@ -161,7 +161,8 @@ final class PerfProduceCommand implements Callable<Integer> {
                 : new PerfValueSource.FileLines(file, records != null);
     }
 
-    private LoadTestAckStats warmUp(PerfProducer sink, PerfValueSource source, CliContext context) throws IOException {
+    private LoadTestAckStats warmUp(PerfProducerAdapter sink, PerfValueSource source, CliContext context)
+            throws IOException {
         PerfProduceRun run = new PerfProduceRun(sink, topic, source, isKeyed);
         if (warmUpRecords > 0) {
             try (ProgressPrinter progress = ProgressPrinter.ofRecords("warm-up", warmUpRecords, context.err())) {
@@ -200,7 +201,7 @@ final class PerfProduceCommand implements Callable<Integer> {
                 stats.json(),
                 tally.json(),
                 writeOptions.json(settings, spec));
-        context.print(CommandResult.of(document, out -> {
+        context.print(CliCommandResult.of(document, out -> {
             out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", "
                     + (rate == 0 ? "flat out" : PerfThroughputStats.decimal(rate) + " records/s wanted"));
             TextTable table = new TextTable("FIGURE", "VALUE");

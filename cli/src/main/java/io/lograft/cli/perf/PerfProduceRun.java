@@ -1,8 +1,8 @@
 package io.lograft.cli.perf;
 
 import io.lograft.cli.ProgressPrinter;
-import io.lograft.cli.load.LoadRateLimiter;
 import io.lograft.cli.load.LoadTestAckStats;
+import io.lograft.cli.load.LoadTestRateLimiter;
 import io.lograft.client.LograftException;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 final class PerfProduceRun {
     private static final int KEY_COUNT = 1 << 16;
 
-    private final PerfProducer sink;
+    private final PerfProducerAdapter sink;
     private final String topic;
     private final PerfValueSource source;
     private final byte[][] keys;
@@ -25,7 +25,7 @@ final class PerfProduceRun {
     private long bytes;
 
     /** With {@code isKeyed} the records have {@value #KEY_COUNT} keys in turn; else none. */
-    PerfProduceRun(PerfProducer sink, String topic, PerfValueSource source, boolean isKeyed) {
+    PerfProduceRun(PerfProducerAdapter sink, String topic, PerfValueSource source, boolean isKeyed) {
         this.sink = sink;
         this.topic = topic;
         this.source = source;
@@ -47,7 +47,7 @@ final class PerfProduceRun {
     double run(long recordsMax, double recordsPerSecond, ProgressPrinter progress) throws IOException {
         long startNs = System.nanoTime();
         LoadTestAckStats acks = tally.acks();
-        new LoadRateLimiter(startNs, recordsPerSecond).run(recordsMax, source, (number, value, dueNs, nowNs) -> {
+        new LoadTestRateLimiter(startNs, recordsPerSecond).run(recordsMax, source, (number, value, dueNs, nowNs) -> {
             send(number, value, dueNs);
             if (progress.isDue(nowNs)) {
                 progress.showRecords(acks.acknowledgedCount(), nowNs);

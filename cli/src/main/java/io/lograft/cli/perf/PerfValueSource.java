@@ -2,14 +2,14 @@ package io.lograft.cli.perf;
 
 import io.lograft.cli.BomDecodingInputStream;
 import io.lograft.cli.LineReader;
-import io.lograft.cli.load.LoadRateLimiter;
+import io.lograft.cli.load.LoadTestRateLimiter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Supplies the record values of a {@code perf} run, either generated or read from a file. Not thread-safe. */
-sealed interface PerfValueSource extends LoadRateLimiter.Values<IOException>, AutoCloseable {
+sealed interface PerfValueSource extends LoadTestRateLimiter.Values<IOException>, AutoCloseable {
 
     @Override
     default void close() throws IOException {

@@ -12,7 +12,7 @@ import java.time.Duration;
  * The producer of {@code perf produce --transactional-id}, which commits a transaction at fixed intervals. A failed
  * commit ends the run. Not thread-safe.
  */
-final class TransactionalPerfProducer implements PerfProducer {
+final class TransactionalPerfProducer implements PerfProducerAdapter {
     /** How much longer than its length a transaction may stay open. */
     private static final Duration GRACE = Duration.ofMinutes(1);
 

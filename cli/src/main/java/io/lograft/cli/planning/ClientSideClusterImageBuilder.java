@@ -1,6 +1,6 @@
 package io.lograft.cli.planning;
 
-import io.lograft.broker.balance.BrokerReport;
+import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
@@ -68,21 +68,21 @@ final class ClientSideClusterImageBuilder {
     }
 
     /** Converts partition sizes and rates into the broker reports that the planner expects. */
-    static Map<BrokerId, BrokerReport> reports(ClusterImage image, Operations.ClusterLoad load) {
-        Map<BrokerId, BrokerReport> reports = new HashMap<>();
+    static Map<BrokerId, BrokerLoadReport> reports(ClusterImage image, Operations.ClusterLoad load) {
+        Map<BrokerId, BrokerLoadReport> reports = new HashMap<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
                 Operations.Load its = load.partitions()
                         .getOrDefault(new TopicPartition(topic.name(), partition.partition()), Operations.Load.NONE);
                 PartitionId id = new PartitionId(topic.id(), partition.partition());
-                BrokerReport report = reports.computeIfAbsent(
+                BrokerLoadReport report = reports.computeIfAbsent(
                         partition.replicaIds().getFirst(),
-                        first -> new BrokerReport(
-                                List.of(new BrokerReport.Disk(DIRECTORY, 0, 0, new HashMap<>())),
+                        first -> new BrokerLoadReport(
+                                List.of(new BrokerLoadReport.Disk(DIRECTORY, 0, 0, new HashMap<>())),
                                 new HashMap<>(),
                                 false));
                 report.disks().getFirst().replicaBytes().put(id, its.sizeBytes());
-                report.rates().put(id, new BrokerReport.Rates(its.producedBytesRate(), its.fetchedBytesRate()));
+                report.rates().put(id, new BrokerLoadReport.Rates(its.producedBytesRate(), its.fetchedBytesRate()));
             }
         }
         return reports;

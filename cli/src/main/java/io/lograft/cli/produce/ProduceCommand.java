@@ -1,9 +1,9 @@
 package io.lograft.cli.produce;
 
 import io.lograft.cli.BomDecodingInputStream;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.LineReader;
@@ -115,7 +115,7 @@ public final class ProduceCommand extends ConnectedCommand {
     private int deliveryTimeoutSeconds;
 
     @Mixin
-    private EncodeOptions encode;
+    private ProduceSchemaOptions encode;
 
     @Spec
     private CommandSpec spec;
@@ -132,7 +132,7 @@ public final class ProduceCommand extends ConnectedCommand {
     }
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         ProduceLineParser records = new ProduceLineParser(topic, lineOptions());
         ProducerOptions options = producerOptions();
         context.checkTopic(cluster, topic);
@@ -143,7 +143,7 @@ public final class ProduceCommand extends ConnectedCommand {
             ProduceDelayRetentionChecker.check(cluster.admin(), topic, delay, context.err());
         }
         UnaryOperator<ProducerRecord> encoding = encode.encoding(cluster);
-        StoppableInput stdin = new StoppableInput(System.in);
+        StoppableInputStream stdin = new StoppableInputStream(System.in);
         LineReader lines = new LineReader(new BomDecodingInputStream(stdin), stdin::isStopped);
         CliFailure unreadable = null;
         if (Terminal.isStdinTerminal()) {
@@ -173,7 +173,7 @@ public final class ProduceCommand extends ConnectedCommand {
         if (unreadable != null) {
             throw unreadable;
         }
-        return CommandResult.NONE;
+        return CliCommandResult.NONE;
     }
 
     private ProduceLineParser.Options lineOptions() {
@@ -239,7 +239,7 @@ public final class ProduceCommand extends ConnectedCommand {
 
     private void print(CliContext context, LineReader lines, ProduceLineParser records) {
         Optional<Long> failedLine = Optional.ofNullable(firstRefusal.get()).map(Refusal::line);
-        context.print(CommandResult.onlyAsDocument(
+        context.print(CliCommandResult.onlyAsDocument(
                 new Produced(topic, acknowledged.get(), failed.get(), lines.count(), failedLine)));
         context.err()
                 .println(Amount.of(acknowledged.get(), "record") + " written to " + topic

@@ -25,9 +25,9 @@ final class ProducerStallReporter implements AutoCloseable {
     private final Producer producer;
     private final PrintStream notes;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread made = new Thread(task, "hold-up notes");
-        made.setDaemon(true);
-        return made;
+        Thread created = new Thread(task, "hold-up notes");
+        created.setDaemon(true);
+        return created;
     });
     private long acknowledged = -1;
     private int stalledChecks;

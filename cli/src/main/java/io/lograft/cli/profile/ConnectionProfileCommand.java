@@ -1,8 +1,8 @@
 package io.lograft.cli.profile;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectionResolver;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
@@ -46,7 +46,7 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
             return 0;
         }
 
-        abstract CommandResult run(CliContext context, ConnectionProfileStore store) throws IOException;
+        abstract CliCommandResult run(CliContext context, ConnectionProfileStore store) throws IOException;
     }
 
     /** {@code profile create}. */
@@ -68,7 +68,7 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
         private String name;
 
         @Override
-        CommandResult run(CliContext context, ConnectionProfileStore store) throws IOException {
+        CliCommandResult run(CliContext context, ConnectionProfileStore store) throws IOException {
             if (!NAME.matcher(name).matches()) {
                 throw new CliFailure(
                         CliFailure.USAGE,
@@ -87,7 +87,7 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
             security.ifPresent(Credentials::of);
             ConnectionProfile profile = new ConnectionProfile(name, bootstrap, security);
             store.change(profiles -> profiles.with(profile));
-            return CommandResult.of(
+            return CliCommandResult.of(
                     json(profile, false),
                     "created profile " + name + "; pass --profile " + name + ", or run: lograft profile use " + name);
         }
@@ -113,13 +113,13 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
         private boolean isNone;
 
         @Override
-        CommandResult run(CliContext context, ConnectionProfileStore store) throws IOException {
+        CliCommandResult run(CliContext context, ConnectionProfileStore store) throws IOException {
             if (isNone == (name != null)) {
                 throw new CliFailure(CliFailure.USAGE, "give either NAME or --none");
             }
             store.change(profiles -> profiles.using(Optional.ofNullable(name)));
             record Chosen(Optional<String> inUse) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                             new Chosen(Optional.ofNullable(name)),
                             isNone ? "no profile is in use" : "using profile " + name)
                     .then(() -> noteVariable(context));
@@ -133,7 +133,7 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft profile list"})
     static final class ListProfiles extends ProfileSubcommand {
         @Override
-        CommandResult run(CliContext context, ConnectionProfileStore store) {
+        CliCommandResult run(CliContext context, ConnectionProfileStore store) {
             ConnectionProfiles profiles = store.read();
             TextTable table = new TextTable("PROFILE", "IN-USE", "BOOTSTRAP", "SECURITY");
             List<ProfileRow> documents = new ArrayList<>();
@@ -146,7 +146,7 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
                 documents.add(json(profile, profiles.isInUse(name)));
             });
             record Listed(List<ProfileRow> profiles) {}
-            return CommandResult.of(new Listed(documents), table).then(() -> noteVariable(context));
+            return CliCommandResult.of(new Listed(documents), table).then(() -> noteVariable(context));
         }
     }
 
@@ -160,10 +160,10 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
         private String name;
 
         @Override
-        CommandResult run(CliContext context, ConnectionProfileStore store) throws IOException {
+        CliCommandResult run(CliContext context, ConnectionProfileStore store) throws IOException {
             ConnectionProfiles before = store.change(profiles -> profiles.without(name));
-            return CommandResult.of(
-                    new CommandResult.Deleted(name),
+            return CliCommandResult.of(
+                    new CliCommandResult.Deleted(name),
                     "deleted profile " + name + (before.isInUse(name) ? "; no profile is in use now" : ""));
         }
     }

@@ -4,8 +4,8 @@ import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.QueueFindings;
 import io.lograft.broker.report.QueueJson;
 import io.lograft.broker.report.UnfinishedQueueRecord;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.explain.ExplainCommandOutput;
 import io.lograft.client.Lograft;
 import io.lograft.client.queue.QueueDescription;
@@ -25,10 +25,10 @@ import picocli.CommandLine.Command;
         })
 final class ExplainQueueCommand extends QueueSubcommand {
     @ArgGroup
-    private RecordKeyOption key;
+    private QueueKeyFilterOption key;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         QueueDescription explained =
                 key == null ? cluster.queues().explain(queue) : cluster.queues().explain(queue, key.bytes());
         long nowMs = System.currentTimeMillis();
@@ -40,7 +40,7 @@ final class ExplainQueueCommand extends QueueSubcommand {
                 subject,
                 Finding.json(findings),
                 holdups.stream().map(QueueJson::heldRecord).toList());
-        return CommandResult.of(json, out -> {
+        return CliCommandResult.of(json, out -> {
             ExplainCommandOutput.of(subject, findings).text().accept(out);
             if (!holdups.isEmpty()) {
                 out.print(QueueTableFormatter.blockedRecords(holdups, nowMs));

@@ -3,9 +3,9 @@ package io.lograft.cli.queue;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueJson;
 import io.lograft.broker.report.QueueTextFormatter;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.client.Lograft;
@@ -66,7 +66,7 @@ public final class QueueCommands extends ParentOnlyCommand {
         private boolean isOnlyNew;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             NewQueue wanted = NewQueue.of(queue, topics);
             for (Map.Entry<String, String> setting : rules.settings().entrySet()) {
                 wanted = wanted.withSetting(setting.getKey(), setting.getValue());
@@ -80,8 +80,8 @@ public final class QueueCommands extends ParentOnlyCommand {
             record Created(@Json.Flat QueueJson.DescribedQueue queue, boolean created) {}
             Created json = new Created(QueueJson.queue(now), isCreated);
             return isCreated
-                    ? CommandResult.of(json, out -> QueueTableFormatter.printSummary(out, "created ", now))
-                    : CommandResult.of(json, "queue " + queue + " exists already");
+                    ? CliCommandResult.of(json, out -> QueueTableFormatter.printSummary(out, "created ", now))
+                    : CliCommandResult.of(json, "queue " + queue + " exists already");
         }
     }
 
@@ -104,7 +104,7 @@ public final class QueueCommands extends ParentOnlyCommand {
         private List<String> removed = new ArrayList<>();
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             Map<String, String> settings = rules.settings();
             if (settings.isEmpty() && removed.isEmpty() && topics.isEmpty()) {
                 throw new CliFailure(CliFailure.USAGE, "nothing to change: give an option such as --attempts N");
@@ -116,7 +116,7 @@ public final class QueueCommands extends ParentOnlyCommand {
                 cluster.queues().addTopics(queue, topics);
             }
             QueueDescription now = cluster.queues().describe(queue);
-            return CommandResult.of(
+            return CliCommandResult.of(
                     QueueJson.queue(now), out -> QueueTableFormatter.printSummary(out, "changed ", now));
         }
     }
@@ -128,12 +128,12 @@ public final class QueueCommands extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft queue list"})
     static final class ListQueues extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             Queues queues = cluster.queues();
             List<QueueJson.ListedQueue> rows = queues.list().stream()
                     .map(listed -> QueueJson.listed(queues, listed))
                     .toList();
-            return CommandResult.of(rows, QueueTableFormatter.queues(rows))
+            return CliCommandResult.of(rows, QueueTableFormatter.queues(rows))
                     .then(() -> rows.forEach(row -> row.failure()
                             .ifPresent(why -> context.err().println("warning: " + row.queue() + ": " + why))));
         }
@@ -149,9 +149,9 @@ public final class QueueCommands extends ParentOnlyCommand {
         private boolean hasSettings;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             QueueDescription described = cluster.queues().describe(queue);
-            return CommandResult.of(QueueJson.queue(described), out -> {
+            return CliCommandResult.of(QueueJson.queue(described), out -> {
                 QueueTableFormatter.print(out, described);
                 if (hasSettings) {
                     out.print(QueueTableFormatter.settings(described));
@@ -167,15 +167,15 @@ public final class QueueCommands extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft queue retry billing --key customer-7"})
     static final class Retry extends QueueSubcommand {
         @ArgGroup
-        private RecordKeyOption key;
+        private QueueKeyFilterOption key;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             long count = key == null
                     ? cluster.queues().retry(queue)
                     : cluster.queues().retry(queue, key.bytes());
             record Retried(String queue, long retried) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Retried(queue, count),
                     count == 0
                             ? "no record was waiting for a retry"
@@ -206,13 +206,13 @@ public final class QueueCommands extends ParentOnlyCommand {
         private List<String> letters;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             Set<Queues.LetterId> chosen = chosen();
             Queues.Redriven redriven = letters == null
                     ? cluster.queues().redrive(queue)
                     : cluster.queues().redrive(queue, chosen);
             record Redriven(String queue, @Json.Flat Queues.Redriven outcome) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Redriven(queue, redriven), QueueTextFormatter.redriven(redriven, chosen.size()));
         }
 
@@ -236,9 +236,9 @@ public final class QueueCommands extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft queue delete billing"})
     static final class Delete extends QueueSubcommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.queues().delete(queue);
-            return CommandResult.of(new CommandResult.Deleted(queue), "deleted queue " + queue);
+            return CliCommandResult.of(new CliCommandResult.Deleted(queue), "deleted queue " + queue);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.lograft.cli.queue;
 
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -84,7 +84,7 @@ final class QueueWorkCommand extends QueueSubcommand {
     private final AtomicLong failed = new AtomicLong();
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         if (concurrency < 1 || concurrency > CONCURRENCY_MAX) {
             throw wrongUsage("--concurrency must be from 1 to " + CONCURRENCY_MAX + ", not " + concurrency);
         }
@@ -108,7 +108,7 @@ final class QueueWorkCommand extends QueueSubcommand {
             throw failure.get();
         }
         record Worked(String queue, long acknowledged, long failedAttempts) {}
-        return CommandResult.onlyAsDocument(new Worked(queue, acknowledged.get(), failed.get()));
+        return CliCommandResult.onlyAsDocument(new Worked(queue, acknowledged.get(), failed.get()));
     }
 
     private void awaitEnd(CliContext context, Lograft cluster) throws InterruptedException {

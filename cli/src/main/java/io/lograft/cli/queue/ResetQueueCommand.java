@@ -1,8 +1,8 @@
 package io.lograft.cli.queue;
 
 import io.lograft.broker.report.PartitionOffsetsTextCodec;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.Terminal;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.TimestampParser;
@@ -84,7 +84,7 @@ final class ResetQueueCommand extends QueueSubcommand {
     private record Moved(String topic, int partition, Optional<Long> before, long after) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         Queues queues = cluster.queues();
         Map<TopicPartition, Long> plan = new TreeMap<>(
                 target.offsets != null ? planOffsets(queues) : queues.planReset(queue, offsetTarget(), topics));
@@ -96,7 +96,7 @@ final class ResetQueueCommand extends QueueSubcommand {
         if (isChanged) {
             queues.reset(queue, plan);
         }
-        return CommandResult.of(new Reset(queue, isDryRun, moves, isChanged), out -> {
+        return CliCommandResult.of(new Reset(queue, isDryRun, moves, isChanged), out -> {
             if (!isAsking) {
                 out.print(table(moves));
             }

@@ -1,9 +1,9 @@
 package io.lograft.cli.quickstart;
 
 import io.lograft.cli.BomDecodingInputStream;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.FileErrorMessages;
 import io.lograft.cli.LineReader;
 import io.lograft.cli.local.LocalCluster;
@@ -87,7 +87,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     }
 
     private void print(CliContext context, LocalCluster cluster, QuickstartResult outcome) {
-        context.print(CommandResult.of(outcome.json(cluster.bootstrap()), out -> {
+        context.print(CliCommandResult.of(outcome.json(cluster.bootstrap()), out -> {
             out.println();
             out.print(outcome.table());
             if (!isOnce) {

@@ -1,8 +1,8 @@
 package io.lograft.cli.quickstart;
 
 import io.lograft.cli.ProgressPrinter;
-import io.lograft.cli.load.LoadRateLimiter;
 import io.lograft.cli.load.LoadTestAckStats;
+import io.lograft.cli.load.LoadTestRateLimiter;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Producer;
@@ -63,8 +63,8 @@ final class QuickstartProducer {
 
     private void write(Producer producer, int from, int to, LoadTestAckStats acks) {
         Iterator<String> left = lines.listIterator(from);
-        LoadRateLimiter pacer =
-                new LoadRateLimiter(System.nanoTime(), Math.max(LINES_PER_SECOND_MIN, lines.size() / SECONDS));
+        LoadTestRateLimiter pacer =
+                new LoadTestRateLimiter(System.nanoTime(), Math.max(LINES_PER_SECOND_MIN, lines.size() / SECONDS));
         pacer.run(to - from, () -> bytes(left.next()), (count, value, dueNs, nowNs) -> {
             int number = from + (int) count;
             byte[] mark = Integer.toString(number).getBytes(StandardCharsets.US_ASCII);

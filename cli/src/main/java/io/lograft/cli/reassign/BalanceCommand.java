@@ -2,8 +2,8 @@ package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.BalanceFindings;
 import io.lograft.broker.report.BalanceJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
@@ -33,12 +33,12 @@ public final class BalanceCommand extends ParentOnlyCommand {
         private String topic = "";
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             if (!topic.isEmpty()) {
                 cluster.admin().describeTopics(List.of(topic)); // A mistyped name must not look as if nothing moved.
             }
             BalanceDescription status = cluster.admin().balance().status(topic);
-            return CommandResult.of(BalanceJson.of(status), out -> {
+            return CliCommandResult.of(BalanceJson.of(status), out -> {
                 out.println("balance.mode is " + status.mode());
                 BalanceFindings.sentences(status).forEach(out::println);
                 status.notes().forEach(out::println);

@@ -1,8 +1,8 @@
 package io.lograft.cli.reassign;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Admin;
@@ -45,14 +45,14 @@ public final class BrokerReplaceCommand extends BrokerRemovalSubcommand {
             int brokerId, int successorId, int partitionsMoved, boolean forgotten, List<Integer> voters) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         long throttle = throttle();
         Deadline deadline = startDeadline();
         Admin admin = cluster.admin();
         ClusterDescription before = admin.describeCluster();
         BrokerDecommissioner.require(before, newId);
         if (BrokerDecommissioner.find(before, oldId).isEmpty()) {
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Replaced(oldId, newId, 0, true, before.voters()),
                     "the cluster has no broker " + oldId + ", so there is nothing to replace");
         }
@@ -65,7 +65,7 @@ public final class BrokerReplaceCommand extends BrokerRemovalSubcommand {
         decommissioner.await("replace broker " + oldId);
         ClusterDescription after = awaitLastSteps(admin, decommissioner, deadline);
         boolean isForgotten = BrokerDecommissioner.find(after, oldId).isEmpty();
-        return CommandResult.of(
+        return CliCommandResult.of(
                 new Replaced(oldId, newId, decommissioner.movedCount(), isForgotten, after.voters()), out -> {
                     out.println("broker " + newId + " has replaced broker " + oldId + "; "
                             + Amount.past(decommissioner.movedCount(), "partition") + " moved, and the voters are "

@@ -1,7 +1,7 @@
 package io.lograft.cli.reassign;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -39,7 +39,7 @@ public final class DecommissionCommand extends BrokerRemovalSubcommand {
     private record Cancelled(int brokerId, boolean cancelled) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         long throttle = throttle();
         Admin admin = cluster.admin();
         BrokerDecommissioner decommissioner = new BrokerDecommissioner(context, admin, brokerId, startDeadline());
@@ -48,7 +48,7 @@ public final class DecommissionCommand extends BrokerRemovalSubcommand {
         boolean isDraining = BrokerDecommissioner.require(described, brokerId).isDraining();
         if (cancels) {
             admin.balance().cancelRetirement(brokerId);
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Cancelled(brokerId, true),
                     "broker " + brokerId + " stays in the cluster"
                             + (isDraining ? "; to end its drain: lograft broker undrain " + brokerId : ""));
@@ -70,7 +70,7 @@ public final class DecommissionCommand extends BrokerRemovalSubcommand {
         return result(BrokerDecommissioner.require(admin.describeCluster(), brokerId), decommissioner.movedCount());
     }
 
-    private CommandResult result(ClusterDescription.Broker broker, int movedCount) {
+    private CliCommandResult result(ClusterDescription.Broker broker, int movedCount) {
         List<String> steps = new ArrayList<>();
         if (broker.isVoter()) {
             steps.add("metadata remove-voter " + brokerId);
@@ -79,7 +79,7 @@ public final class DecommissionCommand extends BrokerRemovalSubcommand {
             steps.add("broker stop");
         }
         steps.add("broker forget " + brokerId);
-        return CommandResult.of(json(broker, movedCount, steps), out -> {
+        return CliCommandResult.of(json(broker, movedCount, steps), out -> {
             out.println("broker " + brokerId + " has no replicas any more; " + Amount.past(movedCount, "partition")
                     + " moved");
             if (broker.isVoter()) {

@@ -1,8 +1,8 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.PartitionMoveProgress;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -54,15 +54,15 @@ final class ReassignCancelCommand extends ReplicaMoveSubcommand {
     }
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         if (!numbers.isEmpty() && which.topic == null) {
             throw wrongUsage("--partition goes with --topic");
         }
         Map<TopicPartition, List<Integer>> former = new TreeMap<>();
-        Collection<TopicPartition> asked = selectPartitions(cluster, former);
+        Collection<TopicPartition> requested = selectPartitions(cluster, former);
         List<ReassignmentOutcome> outcomes =
-                asked.isEmpty() ? List.of() : cluster.admin().cancelReassignments(asked);
-        return CommandResult.of(
+                requested.isEmpty() ? List.of() : cluster.admin().cancelReassignments(requested);
+        return CliCommandResult.of(
                         new ReassignJson.Cancelled(outcomes.stream()
                                 .map(outcome -> ReassignJson.PartitionResult.of(outcome, former))
                                 .toList()),

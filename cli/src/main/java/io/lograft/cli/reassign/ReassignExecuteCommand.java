@@ -2,10 +2,10 @@ package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.ByteRateConverter;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -56,7 +56,7 @@ final class ReassignExecuteCommand extends ReplicaMoveSubcommand {
     private boolean isDryRun;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(throttle(throttle));
         Map<TopicPartition, List<Integer>> targets = ReassignmentFile.assignment(file);
         Map<TopicPartition, List<Integer>> previous = settled(cluster, targets.keySet());
@@ -64,18 +64,18 @@ final class ReassignExecuteCommand extends ReplicaMoveSubcommand {
         boolean isBegun = !isDryRun && checked.stream().allMatch(ReassignmentOutcome::isAccepted);
         List<ReassignmentOutcome> outcomes = isBegun ? cluster.admin().reassignPartitions(targets, options) : checked;
         // A person sees the moves before the wait. A program gets one document at the end.
-        context.print(CommandResult.onlyAsText(out -> print(out, previous, targets, outcomes, isBegun)));
+        context.print(CliCommandResult.onlyAsText(out -> print(out, previous, targets, outcomes, isBegun)));
         try {
             failOnRefusal(outcomes, isBegun);
             if (isBegun && isWaiting) {
                 await(context, cluster, targets);
-                context.print(CommandResult.onlyAsText(
+                context.print(CliCommandResult.onlyAsText(
                         out -> out.println(Amount.present(targets.size(), "partition") + " as in the file")));
             }
         } finally {
-            context.print(CommandResult.onlyAsDocument(json(previous, targets, outcomes)));
+            context.print(CliCommandResult.onlyAsDocument(json(previous, targets, outcomes)));
         }
-        return CommandResult.NONE;
+        return CliCommandResult.NONE;
     }
 
     /** The replicas that partitions have once their moves are done; throws where one of them does not exist. */

@@ -1,9 +1,9 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.Json;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -85,7 +85,7 @@ final class ReassignPlanCommand extends ReplicaMoveSubcommand {
     }
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         SortedSet<Integer> brokers = brokers();
         Collection<String> names = topics.names(cluster);
         SortedMap<Integer, String> racks = racks(brokers, cluster.admin().describeCluster(), context);
@@ -99,7 +99,7 @@ final class ReassignPlanCommand extends ReplicaMoveSubcommand {
             }
         }
         ReassignmentPlan plan = ReassignmentPlan.of(current, racks, replication);
-        return CommandResult.of(
+        return CliCommandResult.of(
                 new ReassignJson.Proposal(
                         ReassignmentFile.json(plan.proposed()), ReassignmentFile.json(plan.current())),
                 out -> print(out, plan, bytes));

@@ -1,9 +1,9 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.PartitionMoveProgress;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -47,7 +47,7 @@ final class ReassignStatusCommand extends ReplicaMoveSubcommand {
     private boolean isWaiting;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
         Map<TopicPartition, List<Integer>> wanted = file == null ? Map.of() : ReassignmentFile.assignment(file);
         if (!topics.isEmpty()) {
             cluster.admin().describeTopics(topics); // One that does not exist is a mistake, and no end of its moves.
@@ -67,14 +67,14 @@ final class ReassignStatusCommand extends ReplicaMoveSubcommand {
         return result(cluster, moves, checked);
     }
 
-    private CommandResult result(
+    private CliCommandResult result(
             Lograft cluster, List<PartitionMoveProgress> moves, Map<TopicPartition, List<Integer>> wanted) {
         Map<TopicPartition, List<Integer>> settled =
                 wanted.isEmpty() ? Map.of() : ReassignExecuteCommand.settled(cluster, wanted.keySet());
         List<TopicPartition> different = wanted.keySet().stream()
                 .filter(partition -> !settled.get(partition).equals(wanted.get(partition)))
                 .toList();
-        return CommandResult.of(json(moves, wanted, settled), out -> {
+        return CliCommandResult.of(json(moves, wanted, settled), out -> {
                     if (moves.isEmpty()) {
                         out.println("no reassignment is in progress");
                     } else {

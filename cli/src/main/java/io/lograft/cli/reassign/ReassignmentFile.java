@@ -23,7 +23,7 @@ final class ReassignmentFile {
      */
     static Map<TopicPartition, List<Integer>> assignment(String file) {
         Map<TopicPartition, List<Integer>> assignment = new LinkedHashMap<>();
-        JsonFileReader.read(file, json -> {
+        ReassignmentJsonReader.read(file, json -> {
             json.object("the document", field -> switch (field) {
                 case "version" -> version(json);
                 case "partitions" -> {
@@ -43,7 +43,7 @@ final class ReassignmentFile {
     /** {@code {"version":1,"topics":[{"topic":"t"}]}}. */
     static Set<String> topics(String file) {
         Set<String> topics = new LinkedHashSet<>();
-        JsonFileReader.read(file, json -> {
+        ReassignmentJsonReader.read(file, json -> {
             json.object("the document", field -> switch (field) {
                 case "version" -> version(json);
                 case "topics" -> {
@@ -60,7 +60,7 @@ final class ReassignmentFile {
         return topics;
     }
 
-    private static void topic(JsonFileReader json, int index, Set<String> topics) throws IOException {
+    private static void topic(ReassignmentJsonReader json, int index, Set<String> topics) throws IOException {
         json.at("topics[" + index + "]");
         int before = topics.size();
         json.object("the entry", field -> {
@@ -75,7 +75,7 @@ final class ReassignmentFile {
         }
     }
 
-    private static boolean version(JsonFileReader json) throws IOException {
+    private static boolean version(ReassignmentJsonReader json) throws IOException {
         int version = json.number("version");
         if (version != VERSION) {
             throw json.wrong("version is " + version + ", only " + VERSION + " is known");
@@ -93,12 +93,12 @@ final class ReassignmentFile {
 
     /** A partition in the file. */
     private static final class Entry {
-        private final JsonFileReader json;
+        private final ReassignmentJsonReader json;
         private String topic;
         private int partition = -1;
         private final List<Integer> replicas = new ArrayList<>();
 
-        Entry(JsonFileReader json, int index) {
+        Entry(ReassignmentJsonReader json, int index) {
             this.json = json;
             json.at("partitions[" + index + "]");
         }

@@ -1,10 +1,10 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.cli.ByteRateConverter;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.planning.ClientSideBalancePlanner;
 import io.lograft.client.Admin;
@@ -86,8 +86,8 @@ public final class RebalanceCommand extends ReplicaMoveSubcommand {
     private record Share(int replicas, int leaders, long bytes, long writtenBytesPerSecond) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
-        long asked = throttle(throttle);
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+        long requested = throttle(throttle);
         Admin admin = cluster.admin();
         ClusterDescription described = admin.describeCluster();
         Set<Integer> live = live(described);
@@ -98,7 +98,7 @@ public final class RebalanceCommand extends ReplicaMoveSubcommand {
         Map<TopicPartition, List<Integer>> targets;
         if (asksController) {
             targets =
-                    isDryRun ? admin.balance().planRebalance() : admin.balance().rebalance(asked);
+                    isDryRun ? admin.balance().planRebalance() : admin.balance().rebalance(requested);
         } else {
             targets = ClientSideBalancePlanner.rebalance(described, topics, load);
         }
@@ -111,7 +111,7 @@ public final class RebalanceCommand extends ReplicaMoveSubcommand {
                 asksController ? Optional.of(admin.balance().status()) : Optional.empty();
         long copyRate = status.map(BalanceDescription::copyBytesPerSecond).orElse(COPY_BYTES_PER_SECOND);
         // A replica that gets less than clients write never catches up.
-        long limit = asked > 0 ? asked : copyRate + Math.round(copied.producedBytesRate());
+        long limit = requested > 0 ? requested : copyRate + Math.round(copied.producedBytesRate());
 
         List<BrokerChange> brokers = live.stream()
                 .map(id -> new BrokerChange(
@@ -119,7 +119,7 @@ public final class RebalanceCommand extends ReplicaMoveSubcommand {
                         BrokerTotals.of(id, parts, Map.of()).json(),
                         BrokerTotals.of(id, parts, targets).json()))
                 .toList();
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Rebalance(isDryRun, copied.sizeBytes(), limit, brokers, ReassignmentFile.json(targets)), out -> {
                     print(out, live, parts, targets);
                     out.println(
@@ -145,7 +145,7 @@ public final class RebalanceCommand extends ReplicaMoveSubcommand {
             ReassignExecuteCommand.await(context, cluster, targets);
             context.err().println("done; preferred leaders take over within the next minutes");
         }
-        return CommandResult.NONE;
+        return CliCommandResult.NONE;
     }
 
     private static Set<Integer> live(ClusterDescription cluster) {

@@ -1,9 +1,9 @@
 package io.lograft.cli.remote;
 
 import io.lograft.broker.report.RemoteStorageJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
@@ -24,9 +24,9 @@ import picocli.CommandLine.Command;
         footer = {"", "Example:", "  lograft storage check"})
 final class CheckRemoteStorageCommand extends ConnectedCommand {
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         StorageCheck check = cluster.admin().storage().check();
-        return CommandResult.of(RemoteStorageJson.check(check), table(check)).then(() -> {
+        return CliCommandResult.of(RemoteStorageJson.check(check), table(check)).then(() -> {
             if (!check.downBrokers().isEmpty()) {
                 context.err()
                         .println("warning: broker " + TextTable.numbers(check.downBrokers())

@@ -3,8 +3,8 @@ package io.lograft.cli.remote;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.RemoteStorageFindings;
 import io.lograft.broker.report.RemoteStorageJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
@@ -44,14 +44,14 @@ final class RemoteStorageStatusCommand extends ConnectedCommand {
             @Json.IfPresent Optional<List<RemoteStorageJson.StoredPartition>> partitions) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         StorageStatus status = cluster.admin().storage().status(topic);
         Instant now = Instant.now();
         boolean hasPartitions = wantsPartitions || !topic.isEmpty();
         RemoteStorageTableFormatter tables = new RemoteStorageTableFormatter(status, now);
         List<TopicRow> topics =
                 status.topics().stream().map(one -> json(one, hasPartitions)).toList();
-        return CommandResult.of(
+        return CliCommandResult.of(
                         new Status(
                                 RemoteStorageJson.stores(status, now), topics, RemoteStorageJson.deletedTopics(status)),
                         out -> {

@@ -2,9 +2,9 @@ package io.lograft.cli.remote;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.RestoreRiskFormatter;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.TextTable;
@@ -92,10 +92,10 @@ public final class RestoreCommands {
             footer = {"", "Example:", "  lograft topic purge orders"})
     public static final class PurgeTopic extends DeletedTopicCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             cluster.admin().restores().purgeTopic(name, id());
             record Purged(String purged) {}
-            return CommandResult.of(new Purged(name), "purged the deleted topic " + name);
+            return CliCommandResult.of(new Purged(name), "purged the deleted topic " + name);
         }
     }
 
@@ -122,14 +122,14 @@ public final class RestoreCommands {
         private String newName;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
 
             RestoreAdmin.RestoredTopicReport report =
                     cluster.admin().restores().restoreTopicAs(name, id(), newName == null ? name : newName);
             RestoredTopic topic = report.topic();
             TopicOutcome json = new TopicOutcome(
                     json(topic), RestoreRiskFormatter.json(report.groupsAtRisk()), report.notes(), report.isComplete());
-            return CommandResult.of(json, out -> {
+            return CliCommandResult.of(json, out -> {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 if (report.isComplete()) {
                     out.println("all records are back, and its groups and queues continue where they were");
@@ -172,10 +172,10 @@ public final class RestoreCommands {
         private record TakenPoint(Instant timeMs, int groupCount, int queueCount, List<String> topicsWithoutUploads) {}
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             RestoreAdmin.SavedPoint point = cluster.admin().restores().takeRestorePoint(wait);
             List<String> without = point.topicsWithoutUploads();
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new TakenPoint(point.time(), point.groupCount(), point.queueCount(), without), out -> {
                         out.println("saved the restore point of " + point.time().truncatedTo(ChronoUnit.SECONDS)
                                 + ", with " + Amount.of(point.groupCount(), "group") + " and "
@@ -219,7 +219,7 @@ public final class RestoreCommands {
         private boolean takesOver;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             RestoreAdmin restores = cluster.admin().restores();
             RestoredCluster restored = isMeant
                     ? restores.restoreCluster(
@@ -232,7 +232,7 @@ public final class RestoreCommands {
                     restored.contents().map(RestoreCommands::json),
                     restored.notes(),
                     RestoreRiskFormatter.json(restored.groupsAtRisk()));
-            return CommandResult.of(json, out -> {
+            return CliCommandResult.of(json, out -> {
                 restored.contents().ifPresent(contents -> print(restored.sourceClusterId(), contents, out));
                 restored.notes().forEach(note -> out.println("note: " + note));
                 restored.contents().ifPresent(contents -> out.println("note: " + SKIPPED_OFFSETS));

@@ -1,10 +1,10 @@
 package io.lograft.cli.remote;
 
 import io.lograft.broker.report.RemoteStorageJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ProgressPrinter;
 import io.lograft.cli.TextTable;
@@ -43,9 +43,9 @@ final class VerifyRemoteStorageCommand extends ConnectedCommand {
     private boolean isQuick;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         StorageVerification found = verify(context, cluster.admin().storage());
-        return CommandResult.of(RemoteStorageJson.verification(found), out -> print(out, found))
+        return CliCommandResult.of(RemoteStorageJson.verification(found), out -> print(out, found))
                 .then(() -> {
                     if (found.problemCount() > 0) {
                         throw new CliFailure(

@@ -1,9 +1,9 @@
 package io.lograft.cli.schema;
 
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.SchemaAdmin;
@@ -32,7 +32,7 @@ final class CheckSchemaCommand extends ConnectedCommand {
 
     @Option(
             names = "--schema-version",
-            converter = SchemaVersionConverter.class,
+            converter = SchemaVersionOptionConverter.class,
             paramLabel = "N",
             description = "Compare with this version. Default: those that the subject's compatibility level names.")
     private int version;
@@ -44,7 +44,7 @@ final class CheckSchemaCommand extends ConnectedCommand {
     private String topic;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException {
         String subject = schema.subject();
         if (topic != null && version != 0) {
             throw new CliFailure(CliFailure.USAGE, "give either --topic or --schema-version");
@@ -56,7 +56,7 @@ final class CheckSchemaCommand extends ConnectedCommand {
         String other = topic == null ? subject : "the records of " + topic;
         Checked checked =
                 new Checked(subject, compatibility.isCompatible(), compatibility.reasons(), compatibility.warnings());
-        return CommandResult.of(checked, out -> {
+        return CliCommandResult.of(checked, out -> {
                     compatibility.reasons().forEach(reason -> out.println(TerminalEscaper.escapeLine(reason)));
                     compatibility
                             .warnings()

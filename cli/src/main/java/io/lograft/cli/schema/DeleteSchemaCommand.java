@@ -1,8 +1,8 @@
 package io.lograft.cli.schema;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.client.SchemaAdmin;
@@ -28,7 +28,7 @@ final class DeleteSchemaCommand extends ConnectedCommand {
 
     @Option(
             names = "--schema-version",
-            converter = SchemaVersionConverter.class,
+            converter = SchemaVersionOptionConverter.class,
             paramLabel = "N",
             description = "Only this version, or latest. Default: all.")
     private Integer version;
@@ -40,7 +40,7 @@ final class DeleteSchemaCommand extends ConnectedCommand {
     private boolean isForced;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         if (isForced && !isPermanent) {
             throw new CliFailure(CliFailure.USAGE, "--force is only used with --permanent");
         }
@@ -51,7 +51,7 @@ final class DeleteSchemaCommand extends ConnectedCommand {
         List<Integer> versions = version == null
                 ? schemas.deleteSubject(subject, deletion)
                 : List.of(schemas.deleteVersion(subject, version, deletion));
-        return CommandResult.of(
+        return CliCommandResult.of(
                 new Deleted(subject, versions, isPermanent),
                 "deleted " + (versions.isEmpty() ? "all versions" : Amount.of(versions.size(), "version")) + " of "
                         + subject + (isPermanent ? " permanently" : " softly"));

@@ -4,9 +4,9 @@ import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
 import io.lograft.broker.app.schema.SchemaRegistryUrl;
 import io.lograft.broker.schema.copy.ExternalSchemaRegistryReader;
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.Deadline;
 import io.lograft.cli.DurationConverter;
@@ -75,7 +75,7 @@ final class ImportSchemasCommand extends ConnectedCommand {
     private Duration interval = Duration.ofSeconds(5);
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
         if (logDirectory == null ? urls == null : urls != null || securityDirectory != null || isFollowing) {
             throw wrongUsage("give --from, or give --from-logs without --from-security and --follow");
         }
@@ -84,11 +84,11 @@ final class ImportSchemasCommand extends ConnectedCommand {
         }
         SchemaAdmin schemas = cluster.admin().schemas();
         if (logDirectory != null) {
-            return shown(store(SchemaRegistryLogReader.read(logDirectory, isIncomplete), schemas));
+            return shown(store(OfflineSchemaRegistryReader.read(logDirectory, isIncomplete), schemas));
         }
         ExternalSchemaRegistryReader source = new ExternalSchemaRegistryReader(registry());
         try {
-            CommandResult first = shown(copy(source, schemas));
+            CliCommandResult first = shown(copy(source, schemas));
             if (!isFollowing) {
                 return first;
             }
@@ -97,7 +97,7 @@ final class ImportSchemasCommand extends ConnectedCommand {
             throw new CliFailure("UNAVAILABLE", failed.getMessage());
         }
         follow(context, source, schemas);
-        return CommandResult.NONE;
+        return CliCommandResult.NONE;
     }
 
     private SchemaRegistryHttpClient registry() {
@@ -152,8 +152,8 @@ final class ImportSchemasCommand extends ConnectedCommand {
                         .toList());
     }
 
-    private static CommandResult shown(Imported imported) {
-        return CommandResult.of(imported, out -> {
+    private static CliCommandResult shown(Imported imported) {
+        return CliCommandResult.of(imported, out -> {
             out.println("the source has " + Amount.of(imported.versions(), "version") + " of "
                     + Amount.of(imported.subjects(), "subject") + "; made " + Amount.of(imported.changed(), "change")
                     + " here");

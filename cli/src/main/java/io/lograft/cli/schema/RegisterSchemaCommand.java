@@ -1,7 +1,7 @@
 package io.lograft.cli.schema;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.client.Lograft;
 import io.lograft.model.SchemaVersion;
@@ -24,9 +24,9 @@ final class RegisterSchemaCommand extends ConnectedCommand {
     private SchemaFileOptions schema;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) throws IOException {
+    protected CliCommandResult run(CliContext context, Lograft cluster) throws IOException {
         SchemaVersion added = cluster.admin().schemas().register(schema.subject(), schema.read());
-        return CommandResult.of(
+        return CliCommandResult.of(
                 SchemaListCommands.VersionRow.of(added),
                 "the schema is version " + added.version() + " of " + added.subject() + ", with the id " + added.id());
     }

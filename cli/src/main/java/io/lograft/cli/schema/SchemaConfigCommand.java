@@ -1,7 +1,7 @@
 package io.lograft.cli.schema;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
@@ -58,7 +58,7 @@ final class SchemaConfigCommand extends ConnectedCommand {
     private boolean isForced;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         SchemaAdmin schemas = cluster.admin().schemas();
         Map<String, String> changes = new TreeMap<>(others);
         Optional.ofNullable(level).ifPresent(given -> changes.put("compatibility", given));
@@ -74,6 +74,6 @@ final class SchemaConfigCommand extends ConnectedCommand {
         TextTable table = new TextTable("SETTING", "VALUE", "SOURCE");
         shown.effective()
                 .forEach((key, value) -> table.row(key, value, shown.own().containsKey(key) ? "set" : "inherited"));
-        return CommandResult.of(shown, table);
+        return CliCommandResult.of(shown, table);
     }
 }

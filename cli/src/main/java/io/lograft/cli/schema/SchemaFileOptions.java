@@ -100,6 +100,6 @@ final class SchemaFileOptions {
         return new SchemaReference(
                 parts.group(1),
                 parts.group(2),
-                new SchemaVersionConverter().convert(Objects.toString(parts.group(3), "latest")));
+                new SchemaVersionOptionConverter().convert(Objects.toString(parts.group(3), "latest")));
     }
 }

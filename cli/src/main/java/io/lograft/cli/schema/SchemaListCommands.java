@@ -1,8 +1,8 @@
 package io.lograft.cli.schema;
 
 import io.lograft.broker.report.Json;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Lograft;
@@ -54,7 +54,7 @@ final class SchemaListCommands {
         private boolean withDeleted;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             SchemaAdmin schemas = cluster.admin().schemas();
             SchemaAdmin.Listing listing = withDeleted ? SchemaAdmin.Listing.WITH_DELETED : SchemaAdmin.Listing.LIVE;
             List<VersionRow> rows = (subject == null ? schemas.subjects(listing) : schemas.versions(subject, listing))
@@ -62,7 +62,7 @@ final class SchemaListCommands {
             TextTable table = new TextTable("SUBJECT", "VERSION", "ID", "TYPE", "STATE");
             rows.forEach(row ->
                     table.row(row.subject(), row.version(), row.id(), row.type(), row.deleted() ? "deleted" : "live"));
-            return CommandResult.of(rows, table);
+            return CliCommandResult.of(rows, table);
         }
     }
 
@@ -85,7 +85,7 @@ final class SchemaListCommands {
 
         @Option(
                 names = "--schema-version",
-                converter = SchemaVersionConverter.class,
+                converter = SchemaVersionOptionConverter.class,
                 paramLabel = "N",
                 description = "This version of the subject. Default: latest.")
         private Integer version;
@@ -97,7 +97,7 @@ final class SchemaListCommands {
         private boolean isBare;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             SchemaVersion found = find(cluster.admin().schemas());
             SchemaDefinition definition = found.definition();
             Described document = new Described(
@@ -106,7 +106,7 @@ final class SchemaListCommands {
                     verbatim(definition.metadata()),
                     verbatim(definition.ruleSet()),
                     definition.text());
-            return CommandResult.of(document, out -> {
+            return CliCommandResult.of(document, out -> {
                 if (!isBare) {
                     summaryLines(found).forEach(out::println);
                     out.println();

@@ -6,8 +6,8 @@ import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.report.UserAclQuotaJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.client.Access;
 import io.lograft.client.LograftException;
 import io.lograft.metadata.access.AccessEntryValidator;
@@ -198,7 +198,7 @@ final class AclCommands {
             Access.Explanation found =
                     access().explain(Names.user(name), Operation.parse(operation), Resource.parse(resource), host);
             record Explained(boolean allowed, boolean enforced, String reason, List<String> nearMisses) {}
-            context.print(CommandResult.of(
+            context.print(CliCommandResult.of(
                     new Explained(found.isAllowed(), found.isEnforced(), found.reason(), found.nearMisses()), out -> {
                         out.println((found.isAllowed() ? "allowed: " : "denied: ") + found.reason());
                         found.nearMisses().forEach(miss -> out.println("nearly: " + miss));

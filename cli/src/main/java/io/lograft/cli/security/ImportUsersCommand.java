@@ -2,9 +2,9 @@ package io.lograft.cli.security;
 
 import io.lograft.access.BlockedUser;
 import io.lograft.access.StoredPassword;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.model.SettingsText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +73,7 @@ final class ImportUsersCommand extends SecuritySubcommand {
                 result.added().add(user);
             }
         });
-        context.print(CommandResult.of(result, out -> {
+        context.print(CliCommandResult.of(result, out -> {
             result.added().forEach(user -> out.println((isDryRun ? "would add: " : "added: ") + user));
             result.skipped().forEach(each -> out.println("skipped: " + each.user() + " " + each.reason()));
         }));

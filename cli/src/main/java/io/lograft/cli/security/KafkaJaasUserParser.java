@@ -41,14 +41,14 @@ final class KafkaJaasUserParser {
         if (!isCompose && JAAS_SECTION.matcher(text).find()) {
             users.addJaas(text);
         } else {
-            KafkaSettingsExtractor.in(text, JaasEntry::isSetting).forEach(users::addJaasSetting);
+            KafkaBrokerConfigFileParser.in(text, JaasEntry::isSetting).forEach(users::addJaasSetting);
             users.addBitnamis(lists(text, BITNAMI_USERS), lists(text, BITNAMI_PASSWORDS));
         }
         if (isCompose) {
             EMBEDDED_SECTION
                     .matcher(text)
                     .results()
-                    .forEach(section -> users.addJaas(KafkaSettingsExtractor.asInCompose(section.group())));
+                    .forEach(section -> users.addJaas(KafkaBrokerConfigFileParser.asInCompose(section.group())));
             users.checkNoneIsLeftOut(text);
         }
         if (users.passwords.isEmpty()) {
@@ -93,7 +93,7 @@ final class KafkaJaasUserParser {
 
     /** A list for each service that has the variable. Bitnami's image splits at commas, semicolons and spaces. */
     private static List<List<String>> lists(String text, String variable) {
-        return KafkaSettingsExtractor.in(text, variable::equals).stream()
+        return KafkaBrokerConfigFileParser.in(text, variable::equals).stream()
                 .map(setting -> Stream.of(setting.getValue().split("[,;\\s]+", -1))
                         .filter(word -> !word.isEmpty())
                         .toList())

@@ -2,9 +2,9 @@ package io.lograft.cli.security;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.report.Json;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Access;
 import io.lograft.client.Lograft;
@@ -88,7 +88,7 @@ abstract class SecuritySubcommand implements Callable<Integer> {
     /** Prints the action for each item, and for people the next steps. */
     final void report(String done, List<?> things, String... next) {
         CliContext context = CliContext.of(spec);
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Done(Map.of(done, things.stream().map(Object::toString).toList())), out -> {
                     things.forEach(thing -> out.println(done + ": " + thing));
                     Stream.of(next).forEach(out::println);
@@ -101,7 +101,7 @@ abstract class SecuritySubcommand implements Callable<Integer> {
         TextTable table = new TextTable(headings);
         rows.forEach(row -> table.row(
                 Json.fields(row).stream().map(field -> cell(field.value())).toArray()));
-        context.print(CommandResult.of(rows, table));
+        context.print(CliCommandResult.of(rows, table));
     }
 
     static void noteExpiringCertificates(CliContext context) throws IOException {

@@ -2,10 +2,10 @@ package io.lograft.cli.storage;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.SickBrokerFindings;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.TextTable;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -39,7 +39,7 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
             List<ClusterDescription.Broker> brokers = brokers(cluster);
             List<BrokerDirectories> responses =
                     brokers.stream().map(one -> describe(cluster, one)).toList();
-            context.print(CommandResult.of(responses, out -> {
+            context.print(CliCommandResult.of(responses, out -> {
                 print(out, responses);
                 brokers.forEach(
                         one -> one.sicknesses().forEach(sickness -> out.println("note: " + sickness.description())));

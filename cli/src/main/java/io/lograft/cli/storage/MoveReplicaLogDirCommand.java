@@ -1,7 +1,7 @@
 package io.lograft.cli.storage;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.Deadline;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -60,14 +60,14 @@ final class MoveReplicaLogDirCommand implements Callable<Integer> {
             if (move.state().equals("failed")) {
                 throw new LograftException(ErrorCode.STORAGE_ERROR, move.failure());
             }
-            context.print(CommandResult.of(move, topic + "-" + partition + " is in " + move.to() + " now"));
+            context.print(CliCommandResult.of(move, topic + "-" + partition + " is in " + move.to() + " now"));
             return 0;
         }
     }
 
     private void printStarted(CliContext context) {
         record Started(String topic, int partition, int brokerId, String to, String state) {}
-        context.print(CommandResult.of(
+        context.print(CliCommandResult.of(
                 new Started(topic, partition, broker, directory, "waiting"),
                 topic + "-" + partition + " is on its way to " + directory));
     }

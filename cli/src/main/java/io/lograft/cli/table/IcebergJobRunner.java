@@ -1,8 +1,8 @@
 package io.lograft.cli.table;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
 import java.io.IOException;
 
 /**
@@ -17,5 +17,5 @@ public interface IcebergJobRunner {
     };
 
     /** Returns when the job is done, or a signal has ended it. */
-    CommandResult run(IcebergExportJob job, CliContext context) throws InterruptedException, IOException;
+    CliCommandResult run(IcebergExportParameters job, CliContext context) throws InterruptedException, IOException;
 }

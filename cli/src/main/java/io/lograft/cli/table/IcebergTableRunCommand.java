@@ -1,9 +1,9 @@
 package io.lograft.cli.table;
 
 import io.lograft.cli.CliContext;
+import io.lograft.cli.CliSchemaRegistryLocator;
 import io.lograft.cli.DurationConverter;
 import io.lograft.cli.Main;
-import io.lograft.cli.SchemaRegistryResolver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,7 +104,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
             paramLabel = "auto|offsets|start",
             description = "Continue a table that was written from another cluster or topic: at its offsets, or at the"
                     + " topic's start. Without a value, a restored topic continues and a recreated one starts again.")
-    private IcebergExportJob.Adoption adoption;
+    private IcebergExportParameters.Adoption adoption;
 
     @Option(
             names = "--group",
@@ -147,7 +147,7 @@ final class IcebergTableRunCommand implements Callable<Integer> {
         return 0;
     }
 
-    private IcebergExportJob job(Map<String, String> environment) {
+    private IcebergExportParameters job(Map<String, String> environment) {
         require(to != null || catalog != null, "--to is missing; name a directory or s3://BUCKET/PREFIX");
         require(
                 catalog != null || (namespace == null && catalogConfig == null),
@@ -155,16 +155,16 @@ final class IcebergTableRunCommand implements Callable<Integer> {
         require(commitInterval.isPositive(), "--commit-interval must be more than 0");
         IcebergTableDestination destination =
                 IcebergTableDestination.of(to, catalog, Objects.requireNonNullElse(namespace, "lograft"));
-        return new IcebergExportJob(
+        return new IcebergExportParameters(
                 topics.stream().distinct().toList(),
                 destination,
                 Optional.ofNullable(catalogConfig),
-                new IcebergExportJob.Bucket(
+                new IcebergExportParameters.Bucket(
                         first(endpoint, environment.get("AWS_ENDPOINT_URL_S3"), environment.get("AWS_ENDPOINT_URL")),
                         first(region, environment.get("AWS_REGION"), environment.get("AWS_DEFAULT_REGION")),
                         credentials),
                 Objects.requireNonNullElseGet(group, destination::defaultGroup),
-                new SchemaRegistryResolver(Optional.ofNullable(registry), Optional.ofNullable(registrySecurity)),
+                new CliSchemaRegistryLocator(Optional.ofNullable(registry), Optional.ofNullable(registrySecurity)),
                 Optional.ofNullable(subject),
                 commitInterval,
                 upkeepInterval,

@@ -2,9 +2,9 @@ package io.lograft.cli.table;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Consumer;
@@ -62,7 +62,7 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
             Optional<String> worker) {}
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         Optional<String> wanted = Optional.ofNullable(group)
                 .or(() -> to == null && catalog == null
                         ? Optional.empty()
@@ -75,7 +75,7 @@ final class IcebergTableStatusCommand extends ConnectedCommand {
                 .flatMap(id -> rowsOf(cluster, cluster.admin().groups().describe(id)).stream())
                 .filter(row -> topics.isEmpty() || topics.contains(row.topic()))
                 .toList();
-        return CommandResult.of(rows, out -> print(rows, out));
+        return CliCommandResult.of(rows, out -> print(rows, out));
     }
 
     private static List<Row> rowsOf(Lograft cluster, GroupDescription group) {

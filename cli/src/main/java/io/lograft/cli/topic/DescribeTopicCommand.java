@@ -1,12 +1,12 @@
 package io.lograft.cli.topic;
 
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.CliSettingsPrinter;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
-import io.lograft.cli.SettingsOutput;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -69,7 +69,7 @@ final class DescribeTopicCommand extends ConnectedCommand {
     private boolean showsAllSettings;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         if (number != null && (isAll || names.size() != 1)) {
             throw new CliFailure(CliFailure.USAGE, "a partition can be given only with a single topic");
         }
@@ -97,8 +97,8 @@ final class DescribeTopicCommand extends ConnectedCommand {
         Consumer<CommandOutputStream> text =
                 out -> topics.forEach(topic -> print(out, topic, settings.get(topic.name())));
         return names.size() == 1 && !isAll
-                ? CommandResult.of(documents.getFirst(), text)
-                : CommandResult.of(documents, text);
+                ? CliCommandResult.of(documents.getFirst(), text)
+                : CliCommandResult.of(documents, text);
     }
 
     private List<TopicDescription.Partition> shown(TopicDescription topic) {
@@ -117,7 +117,7 @@ final class DescribeTopicCommand extends ConnectedCommand {
         out.println("topic " + topic.name() + ", id " + topic.id() + ", "
                 + Amount.of(topic.partitions().size(), "partition"));
         if (showsAllSettings) {
-            out.print(SettingsOutput.table(settings));
+            out.print(CliSettingsPrinter.table(settings));
         } else {
             new TreeMap<>(topic.configs()).forEach((key, value) -> out.println(key + "=" + value));
         }

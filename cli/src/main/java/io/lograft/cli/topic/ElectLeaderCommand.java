@@ -1,7 +1,7 @@
 package io.lograft.cli.topic;
 
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.LeaderElection;
@@ -40,7 +40,7 @@ final class ElectLeaderCommand extends ConnectedCommand {
     private boolean isUnclean;
 
     @Override
-    protected CommandResult run(CliContext context, Lograft cluster) {
+    protected CliCommandResult run(CliContext context, Lograft cluster) {
         List<LeaderElection> elections = cluster.admin()
                 .electLeaders(
                         topic,
@@ -52,7 +52,7 @@ final class ElectLeaderCommand extends ConnectedCommand {
                 election.leader() < 0 ? "-" : election.leader(),
                 election.leaderEpoch(),
                 election.refusal().map(LograftException::getMessage).orElse("held")));
-        return CommandResult.of(json(elections), table).then(() -> {
+        return CliCommandResult.of(json(elections), table).then(() -> {
             long held = elections.stream().filter(LeaderElection::isHeld).count();
             if (isUnclean && held > 0) {
                 context.err()

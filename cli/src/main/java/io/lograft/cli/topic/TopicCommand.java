@@ -1,13 +1,13 @@
 package io.lograft.cli.topic;
 
-import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.report.ShareGroupCommandGuard;
 import io.lograft.broker.text.TerminalEscaper;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.CommandResult;
+import io.lograft.cli.CliSettingsPrinter;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
-import io.lograft.cli.SettingsOutput;
 import io.lograft.cli.TextTable;
 import io.lograft.cli.remote.RestoreCommands;
 import io.lograft.client.Lograft;
@@ -84,18 +84,18 @@ public final class TopicCommand extends ParentOnlyCommand {
         private boolean isOnlyNew;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
+        protected CliCommandResult run(CliContext context, Lograft cluster) throws InterruptedException {
             Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
             if (existing.isPresent()) {
-                return CommandResult.of(
+                return CliCommandResult.of(
                         new TopicJson.Created(TopicJson.Listed.of(existing.get()), false),
                         "topic " + name + " exists already");
             }
             RetryingTopicCreator creation = new RetryingTopicCreator(cluster.admin(), newTopic());
             TopicListing created = creation.create();
             creation.awaitLeaders(created).ifPresent(doubt -> context.err().println("warning: " + doubt));
-            SettingsOutput.noteSeconds(context, configs);
-            return CommandResult.of(
+            CliSettingsPrinter.noteSeconds(context, configs);
+            return CliCommandResult.of(
                             new TopicJson.Created(TopicJson.Listed.of(created), true),
                             "created topic " + created.name() + " with "
                                     + Amount.of(created.partitionCount(), "partition") + " of "
@@ -126,11 +126,11 @@ public final class TopicCommand extends ParentOnlyCommand {
             footer = {"", "Example:", "  lograft topic list -o json"})
     static final class ListTopics extends ConnectedCommand {
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             List<TopicListing> topics = cluster.admin().listTopics();
             TextTable table = new TextTable("NAME", "PARTITIONS", "REPLICAS");
             topics.forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.replicationFactor()));
-            return CommandResult.of(topics.stream().map(TopicJson.Listed::of).toList(), table);
+            return CliCommandResult.of(topics.stream().map(TopicJson.Listed::of).toList(), table);
         }
     }
 
@@ -143,15 +143,15 @@ public final class TopicCommand extends ParentOnlyCommand {
         private record Broken(String topic, String rule, String allowed, String found) {}
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             List<Broken> all = cluster.admin().operations().policyViolations().stream()
                     .map(one -> new Broken(one.topic(), one.rule(), one.allowed(), one.found()))
                     .toList();
             TextTable table = new TextTable("TOPIC", "RULE", "ALLOWED", "FOUND");
             all.forEach(one -> table.row(one.topic(), one.rule(), one.allowed(), one.found()));
             return all.isEmpty()
-                    ? CommandResult.of(all, out -> out.println("no topic breaks a policy"))
-                    : CommandResult.of(all, table);
+                    ? CliCommandResult.of(all, out -> out.println("no topic breaks a policy"))
+                    : CliCommandResult.of(all, table);
         }
     }
 
@@ -177,7 +177,7 @@ public final class TopicCommand extends ParentOnlyCommand {
         private List<String> removed = new ArrayList<>();
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             if (configs.isEmpty() && removed.isEmpty()) {
                 throw new CliFailure(CliFailure.USAGE, "nothing to change: give -c KEY=VALUE or --remove KEY");
             }
@@ -186,8 +186,8 @@ public final class TopicCommand extends ParentOnlyCommand {
                     .filter(key -> !SettingTable.ofTopics().containsKey(key))
                     .forEach(key ->
                             context.err().println("note: topics have no setting " + TerminalEscaper.escapeLine(key)));
-            SettingsOutput.noteSeconds(context, configs);
-            return CommandResult.of(TopicJson.Listed.of(topic), "changed topic " + topic.name());
+            CliSettingsPrinter.noteSeconds(context, configs);
+            return CliCommandResult.of(TopicJson.Listed.of(topic), "changed topic " + topic.name());
         }
     }
 
@@ -211,10 +211,11 @@ public final class TopicCommand extends ParentOnlyCommand {
         private long before;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
-            TopicPartition asked = CliContext.partition(name, partition);
-            long logStart = cluster.admin().deleteRecords(Map.of(asked, before)).getOrDefault(asked, -1L);
-            return CommandResult.of(
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
+            TopicPartition requested = CliContext.partition(name, partition);
+            long logStart =
+                    cluster.admin().deleteRecords(Map.of(requested, before)).getOrDefault(requested, -1L);
+            return CliCommandResult.of(
                     new TopicJson.LogStart(name, partition, logStart),
                     name + "-" + partition + " starts at offset " + logStart);
         }
@@ -237,9 +238,9 @@ public final class TopicCommand extends ParentOnlyCommand {
         private int count;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             TopicListing topic = cluster.admin().addPartitions(name, count);
-            return CommandResult.of(TopicJson.Listed.of(topic), out -> {
+            return CliCommandResult.of(TopicJson.Listed.of(topic), out -> {
                         out.println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
                         context.err()
                                 .println(
@@ -255,7 +256,7 @@ public final class TopicCommand extends ParentOnlyCommand {
          */
         private void warnOfQueues(CliContext context, Lograft cluster) {
             try {
-                ShareGroupChecks.orderWarning(cluster.admin(), name)
+                ShareGroupCommandGuard.orderWarning(cluster.admin(), name)
                         .ifPresent(warning -> context.err().println("warning: " + warning));
             } catch (LograftException unknown) {
                 context.err().println("note: queues were not checked for order by key: " + unknown.getMessage());
@@ -282,14 +283,14 @@ public final class TopicCommand extends ParentOnlyCommand {
         private boolean isOnlyExisting;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             boolean isGone = isOnlyExisting && find(cluster, name).isEmpty();
             boolean isRestorable = !isGone && isUploaded(cluster);
             if (!isGone) {
                 cluster.admin().deleteTopic(name);
             }
-            return CommandResult.of(
-                            new CommandResult.Deleted(isGone ? Optional.empty() : Optional.of(name)),
+            return CliCommandResult.of(
+                            new CliCommandResult.Deleted(isGone ? Optional.empty() : Optional.of(name)),
                             isGone ? "there is no topic " + name : "deleted topic " + name)
                     .then(() -> {
                         if (isRestorable) {

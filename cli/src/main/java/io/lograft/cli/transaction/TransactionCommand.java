@@ -1,9 +1,9 @@
 package io.lograft.cli.transaction;
 
 import io.lograft.broker.report.TransactionJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.ConnectedCommand;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
@@ -39,7 +39,7 @@ public final class TransactionCommand extends ParentOnlyCommand {
         private boolean isOpenOnly;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             TransactionAdmin admin = cluster.admin().transactions();
             List<TransactionDescription> all =
                     TransactionJson.oldestFirst(isOpenOnly ? admin.listOpen() : admin.list());
@@ -62,7 +62,7 @@ public final class TransactionCommand extends ParentOnlyCommand {
                     one.partitions().size(),
                     one.groups().size(),
                     one.coordinator()));
-            return CommandResult.of(
+            return CliCommandResult.of(
                     all.stream().map(one -> TransactionJson.of(one, now)).toList(), table);
         }
     }
@@ -77,10 +77,10 @@ public final class TransactionCommand extends ParentOnlyCommand {
         private String id;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             TransactionDescription transaction = cluster.admin().transactions().describe(id);
             Instant now = Instant.now();
-            return CommandResult.of(TransactionJson.of(transaction, now), out -> print(out, transaction, now));
+            return CliCommandResult.of(TransactionJson.of(transaction, now), out -> print(out, transaction, now));
         }
 
         private static void print(CommandOutputStream out, TransactionDescription transaction, Instant now) {
@@ -116,10 +116,10 @@ public final class TransactionCommand extends ParentOnlyCommand {
         private String id;
 
         @Override
-        protected CommandResult run(CliContext context, Lograft cluster) {
+        protected CliCommandResult run(CliContext context, Lograft cluster) {
             TransactionDescription aborted = cluster.admin().transactions().abort(id);
             record Aborted(TransactionJson.Transaction aborted) {}
-            return CommandResult.of(
+            return CliCommandResult.of(
                     new Aborted(TransactionJson.of(aborted, Instant.now())),
                     "aborted the transaction of " + id + " in "
                             + Amount.of(aborted.partitions().size(), "partition") + " and "

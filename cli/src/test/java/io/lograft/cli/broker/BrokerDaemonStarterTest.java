@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.broker.BrokerDaemonStarter.Return;
 import io.lograft.cli.local.ReadyProbe;
@@ -125,7 +125,7 @@ class BrokerDaemonStarterTest {
     @Test
     void onlyAQuorumThatFormsIsCalledANewCluster() {
         assertThat(BrokerDaemonStarter.statusMessage(
-                        new ReadyProbe.Readiness("starting", Set.of(StartupWait.ALL_VOTERS)), "voter 2"))
+                        new ReadyProbe.Readiness("starting", Set.of(StartupWaitReason.ALL_VOTERS)), "voter 2"))
                 .isEqualTo("waiting for voter 2; the voters of a new cluster start together");
         assertThat(BrokerDaemonStarter.statusMessage(
                         new ReadyProbe.Readiness("recovering its logs", Set.of()), "voter 2"))

@@ -8,7 +8,7 @@ import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.disk.FilePermissionChecker;
 import io.lograft.broker.app.disk.StartupErrorFormatter;
-import io.lograft.broker.app.member.BrokerRefusedException;
+import io.lograft.broker.app.member.RegistrationRefusedException;
 import io.lograft.broker.app.process.ProcessIdentity;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.NioFileStore;
@@ -48,17 +48,22 @@ class BrokerMainTest {
 
     @Test
     void argumentsAreReadInBothForms() {
-        BrokerArguments arguments =
-                BrokerArguments.parse(List.of("start", "-c", "f", "--set", "a=b=c", "--set=d=e", "--daemon"));
+        BrokerStartStopArguments arguments =
+                BrokerStartStopArguments.parse(List.of("start", "-c", "f", "--set", "a=b=c", "--set=d=e", "--daemon"));
         assertThat(arguments)
-                .isEqualTo(new BrokerArguments(
-                        BrokerArguments.Verb.START, Optional.of(Path.of("f")), List.of("a=b=c", "d=e"), true, false));
+                .isEqualTo(new BrokerStartStopArguments(
+                        BrokerStartStopArguments.Verb.START,
+                        Optional.of(Path.of("f")),
+                        List.of("a=b=c", "d=e"),
+                        true,
+                        false));
         assertThat(arguments.withoutDaemon()).containsExactly("-c", "f", "--set", "a=b=c", "--set", "d=e");
-        assertThat(BrokerArguments.parse(List.of("start", "-cf", "-ojson", "--set", "a=1")))
-                .isEqualTo(new BrokerArguments(
-                        BrokerArguments.Verb.START, Optional.of(Path.of("f")), List.of("a=1"), false, true));
-        assertThat(BrokerArguments.parse(List.of("stop")).verb()).isEqualTo(BrokerArguments.Verb.STOP);
-        assertThat(BrokerArguments.parse(List.of("start", "--output", "json", "-b", "a:1"))
+        assertThat(BrokerStartStopArguments.parse(List.of("start", "-cf", "-ojson", "--set", "a=1")))
+                .isEqualTo(new BrokerStartStopArguments(
+                        BrokerStartStopArguments.Verb.START, Optional.of(Path.of("f")), List.of("a=1"), false, true));
+        assertThat(BrokerStartStopArguments.parse(List.of("stop")).verb())
+                .isEqualTo(BrokerStartStopArguments.Verb.STOP);
+        assertThat(BrokerStartStopArguments.parse(List.of("start", "--output", "json", "-b", "a:1"))
                         .isJson())
                 .as("options of all commands")
                 .isTrue();
@@ -252,8 +257,8 @@ class BrokerMainTest {
     @Test
     void aBrokerThatTheClusterRefusesEndsWithThatLine() throws IOException {
         PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
-        BrokerRefusedException refused =
-                new BrokerRefusedException(ErrorCode.DUPLICATE_BROKER_ID, "id 4 is that of a:1;\nb:1 needs another");
+        RegistrationRefusedException refused = new RegistrationRefusedException(
+                ErrorCode.DUPLICATE_BROKER_ID, "id 4 is that of a:1;\nb:1 needs another");
         assertThat(BrokerMain.reportFatalError(refused, print)).isEqualTo(1);
         assertThat(errors()).isEqualTo("error: DUPLICATE_BROKER_ID: id 4 is that of a:1; b:1 needs another\n");
 
@@ -301,7 +306,8 @@ class BrokerMainTest {
         }
         directories.unmark();
         assertThat(directories.runningProcess()).isEmpty();
-        assertThatThrownBy(() -> BrokerArguments.parse(List.of())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> BrokerStartStopArguments.parse(List.of()))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private String[] withDirectories(String verb) {

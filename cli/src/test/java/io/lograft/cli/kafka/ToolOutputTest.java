@@ -3,8 +3,8 @@ package io.lograft.cli.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CommandOutputStream;
-import io.lograft.cli.CommandResult;
 import io.lograft.cli.topic.TopicJson;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -207,7 +207,7 @@ class ToolOutputTest {
 
     @Test
     void offsetsStandInThreeFields() {
-        CommandResult topic = CommandResult.onlyAsDocument(new TopicJson.Described(
+        CliCommandResult topic = CliCommandResult.onlyAsDocument(new TopicJson.Described(
                 "orders",
                 new TopicId(1, 2),
                 false,

@@ -255,7 +255,7 @@ class TranslatedKafkaCommandTest {
     void whatHasNoMeaningHereIsNamedWithWhatToDo(String typed, String message) {
         List<String> words = words(typed);
         assertThatThrownBy(() -> KafkaTools.translate(words.get(0), words.subList(1, words.size()), SURROUNDINGS))
-                .isInstanceOf(WrongToolUsageException.class)
+                .isInstanceOf(KafkaToolUsageException.class)
                 .hasMessageContaining(message);
     }
 

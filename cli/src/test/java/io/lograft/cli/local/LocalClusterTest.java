@@ -3,7 +3,7 @@ package io.lograft.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.app.process.ProcessState;
+import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Main;
 import io.lograft.cli.broker.BrokerLauncher;
@@ -62,8 +62,8 @@ class LocalClusterTest {
 
         long pid = again.kill(2);
         // Not by isAlive, which holds for a dead child until this JVM has reaped it.
-        assertThat(ProcessHandle.of(pid).map(ProcessState::of).orElse(ProcessState.ENDED))
-                .isEqualTo(ProcessState.ENDED);
+        assertThat(ProcessHandle.of(pid).map(OsProcessState::of).orElse(OsProcessState.ENDED))
+                .isEqualTo(OsProcessState.ENDED);
         assertThat(cluster.status())
                 .extracting(status -> status.state())
                 .containsExactly(BrokerState.READY, BrokerState.STOPPED);

@@ -3,7 +3,7 @@ package io.lograft.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
@@ -42,7 +42,7 @@ class ReadyProbeTest {
         HttpServer server = HttpServer.create(ReadyProbe.loopback(FreePorts.one()), 1);
         byte[] reason = "fenced by the controller\n".getBytes(StandardCharsets.UTF_8);
         server.createContext("/readyz", exchange -> {
-            exchange.getResponseHeaders().add(StartupWait.HEADER, "ALL_VOTERS,NEWER");
+            exchange.getResponseHeaders().add(StartupWaitReason.HEADER, "ALL_VOTERS,NEWER");
             exchange.sendResponseHeaders(503, reason.length);
             exchange.getResponseBody().write(reason);
             exchange.close();
@@ -50,7 +50,7 @@ class ReadyProbeTest {
         server.start();
         try {
             assertThat(ReadyProbe.state(server.getAddress()).text()).isEqualTo("fenced by the controller");
-            assertThat(ReadyProbe.state(server.getAddress()).waits()).containsExactly(StartupWait.ALL_VOTERS);
+            assertThat(ReadyProbe.state(server.getAddress()).waits()).containsExactly(StartupWaitReason.ALL_VOTERS);
         } finally {
             server.stop(0);
         }

@@ -2,7 +2,7 @@ package io.lograft.cli.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.load.LoadRateLimiter;
+import io.lograft.cli.load.LoadTestRateLimiter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ class LoadTest {
 
     @Test
     void atARateTheTimesAreFixedBeforehand() {
-        LoadRateLimiter pacer = new LoadRateLimiter(1_000, 4);
+        LoadTestRateLimiter pacer = new LoadTestRateLimiter(1_000, 4);
 
         assertThat(pacer.dueNs(0, 9_999_999_999L)).isEqualTo(1_000);
         assertThat(pacer.dueNs(3, 0)).isEqualTo(750_001_000);
@@ -27,7 +27,7 @@ class LoadTest {
 
     @Test
     void flatOutARecordIsDueWhenItIsSent() {
-        assertThat(new LoadRateLimiter(1_000, 0).dueNs(7, 42)).isEqualTo(42);
+        assertThat(new LoadTestRateLimiter(1_000, 0).dueNs(7, 42)).isEqualTo(42);
     }
 
     @Test

@@ -124,9 +124,9 @@ class ReassignmentFileTest {
                 .isInstanceOf(CliFailure.class)
                 .hasMessageStartingWith("file " + directory + " cannot be read: ");
         String start = "{\"partitions\":[{\"topic\":\"a\",\"partition\":0,\"replicas\":[1]}]}";
-        write(start + " ".repeat(JsonFileReader.BYTES_MAX - start.length()));
+        write(start + " ".repeat(ReassignmentJsonReader.BYTES_MAX - start.length()));
         assertThat(ReassignmentFile.assignment(file.toString())).hasSize(1);
-        write(start + " ".repeat(JsonFileReader.BYTES_MAX - start.length() + 1));
+        write(start + " ".repeat(ReassignmentJsonReader.BYTES_MAX - start.length() + 1));
         assertThatThrownBy(() -> ReassignmentFile.assignment(file.toString()))
                 .hasMessage(file + ": larger than 16777216 bytes");
     }

@@ -29,8 +29,8 @@ final class StickyAssignorMoves {
 
     /** Returns a partition of the same topic whose opposite move can be undone instead, or else this partition. */
     TopicPartition partitionToMove(TopicPartition partition, String from, String to) {
-        MemberPair made = moves.get(partition);
-        String first = made == null ? from : made.from();
+        MemberPair created = moves.get(partition);
+        String first = created == null ? from : created.from();
         Set<Moved> opposite =
                 byTopic.getOrDefault(partition.topic(), Map.of()).getOrDefault(new MemberPair(to, first), Set.of());
         return opposite.isEmpty() ? partition : opposite.iterator().next().partition();
@@ -38,13 +38,13 @@ final class StickyAssignorMoves {
 
     /** Notes that the partition has moved. */
     void add(TopicPartition partition, String from, String to) {
-        MemberPair made = moves.remove(partition);
-        if (made != null) {
+        MemberPair created = moves.remove(partition);
+        if (created != null) {
             Map<MemberPair, Set<Moved>> ways = byTopic.get(partition.topic());
-            ways.get(made).remove(new Moved(partition));
+            ways.get(created).remove(new Moved(partition));
             ways.values().removeIf(Set::isEmpty);
         }
-        String first = made == null ? from : made.from();
+        String first = created == null ? from : created.from();
         if (!first.equals(to)) {
             MemberPair way = new MemberPair(first, to);
             moves.put(partition, way);

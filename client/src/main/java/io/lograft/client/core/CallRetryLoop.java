@@ -5,11 +5,11 @@ import io.lograft.model.Failure;
 
 /**
  * The retry loop of one SDK call. It makes attempts through a {@link ClientCallRouter} with growing backoff, until one
- * succeeds, the {@link RetryRule} forbids a retry, or the deadline passes. Owned by: client loop.
+ * succeeds, the {@link ClientRetryPolicy} forbids a retry, or the deadline passes. Owned by: client loop.
  */
 public final class CallRetryLoop<R> {
     private final ClientCallRouter<R> router;
-    private final RetryRule rule;
+    private final ClientRetryPolicy rule;
     private final long deadlineMs;
     private final Port<R> port;
     private int count;
@@ -29,7 +29,7 @@ public final class CallRetryLoop<R> {
         void ended(R response, Failure failure, boolean wasRepeated, boolean mayBeDone);
     }
 
-    public CallRetryLoop(ClientCallRouter<R> router, RetryRule rule, long timeoutMs, Port<R> port) {
+    public CallRetryLoop(ClientCallRouter<R> router, ClientRetryPolicy rule, long timeoutMs, Port<R> port) {
         this.router = router;
         this.rule = rule;
         this.deadlineMs = port.nowMs() + timeoutMs;
@@ -57,7 +57,7 @@ public final class CallRetryLoop<R> {
         return mayBeDone;
     }
 
-    public RetryRule rule() {
+    public ClientRetryPolicy rule() {
         return rule;
     }
 

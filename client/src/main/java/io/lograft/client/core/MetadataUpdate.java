@@ -16,9 +16,9 @@ public record MetadataUpdate(
         boolean isFull,
         String clusterId,
         int controllerId,
-        List<ClusterView.Broker> brokers,
+        List<ClientMetadataSnapshot.Broker> brokers,
         List<Integer> removedBrokers,
-        List<ClusterView.Topic> topics,
+        List<ClientMetadataSnapshot.Topic> topics,
         List<String> removedTopics,
         Set<Long> hiddenMarks) {
     /** Creates an update without hidden topics. */
@@ -27,9 +27,9 @@ public record MetadataUpdate(
             boolean isFull,
             String clusterId,
             int controllerId,
-            List<ClusterView.Broker> brokers,
+            List<ClientMetadataSnapshot.Broker> brokers,
             List<Integer> removedBrokers,
-            List<ClusterView.Topic> topics,
+            List<ClientMetadataSnapshot.Topic> topics,
             List<String> removedTopics) {
         this(index, isFull, clusterId, controllerId, brokers, removedBrokers, topics, removedTopics, Set.of());
     }

@@ -1,9 +1,9 @@
 package io.lograft.client.group;
 
 import io.lograft.client.LograftException;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.transport.ClientRpcSender;
-import io.lograft.client.transport.OffsetLookup;
+import io.lograft.client.transport.ListOffsetsClient;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.CoordinatorClient;
 import io.lograft.model.ErrorCode;
@@ -83,7 +83,8 @@ public final class Groups {
             Map<String, GroupListing> groups = new TreeMap<>();
             responseOf(reply)
                     .forEach((broker, response) -> response.getGroupsList()
-                            .forEach(group -> groups.put(group.getGroupId(), GroupReplies.listing(broker, group))));
+                            .forEach(group ->
+                                    groups.put(group.getGroupId(), GroupAdminProtoConverter.listing(broker, group))));
             return List.copyOf(groups.values());
         });
     }
@@ -100,14 +101,14 @@ public final class Groups {
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
         return inWaves(groupIds, groupId -> committedAsync(groupId, offsetsMs).exceptionally(unknown -> null))
                 .thenCompose(committed -> {
-                    Map<TopicPartition, OffsetLookup.Spec> starts = new HashMap<>();
-                    Map<TopicPartition, OffsetLookup.Spec> ends = new HashMap<>();
+                    Map<TopicPartition, ListOffsetsClient.Spec> starts = new HashMap<>();
+                    Map<TopicPartition, ListOffsetsClient.Spec> ends = new HashMap<>();
                     committed.values().stream()
                             .filter(Objects::nonNull)
                             .flatMap(offsets -> offsets.keySet().stream())
                             .forEach(partition -> {
-                                starts.put(partition, new OffsetLookup.Earliest());
-                                ends.put(partition, new OffsetLookup.Latest());
+                                starts.put(partition, new ListOffsetsClient.Earliest());
+                                ends.put(partition, new ListOffsetsClient.Latest());
                             });
                     return session.offsets()
                             .lookUpEach(starts, offsetsMs)
@@ -123,42 +124,43 @@ public final class Groups {
     /** Counts from the next record, as {@link #describe} does: markers before it are no lag. */
     private CompletableFuture<OptionalLong> lag(
             Map<TopicPartition, Long> committed,
-            Map<TopicPartition, OffsetLookup.Result> starts,
-            Map<TopicPartition, OffsetLookup.Result> ends) {
-        ClusterView view = session.metadata().view();
-        OptionalLong atMost = GroupProgress.lag(view, committed, starts, ends);
+            Map<TopicPartition, ListOffsetsClient.Result> starts,
+            Map<TopicPartition, ListOffsetsClient.Result> ends) {
+        ClientMetadataSnapshot view = session.metadata().view();
+        OptionalLong atMost = GroupOffsetsAndOwners.lag(view, committed, starts, ends);
         if (atMost.orElse(0) == 0) {
             return CompletableFuture.completedFuture(atMost);
         }
-        return nextRecords(new GroupProgress(committed, Map.of(), view), ends).thenApply(next -> {
-            Map<TopicPartition, OffsetLookup.Result> from = new HashMap<>(next.found());
-            committed.keySet().forEach(partition -> from.putIfAbsent(partition, starts.get(partition)));
-            return GroupProgress.lag(view, committed, from, ends);
-        });
+        return nextRecords(new GroupOffsetsAndOwners(committed, Map.of(), view), ends)
+                .thenApply(next -> {
+                    Map<TopicPartition, ListOffsetsClient.Result> from = new HashMap<>(next.found());
+                    committed.keySet().forEach(partition -> from.putIfAbsent(partition, starts.get(partition)));
+                    return GroupOffsetsAndOwners.lag(view, committed, from, ends);
+                });
     }
 
-    private CompletableFuture<OffsetLookup.Results> nextRecords(
-            GroupProgress progress, Map<TopicPartition, OffsetLookup.Result> ends) {
-        Map<TopicPartition, OffsetLookup.Spec> ages = new HashMap<>();
-        progress.behind(ends).forEach((partition, offset) -> ages.put(partition, new OffsetLookup.AgeOf(offset)));
+    private CompletableFuture<ListOffsetsClient.Results> nextRecords(
+            GroupOffsetsAndOwners progress, Map<TopicPartition, ListOffsetsClient.Result> ends) {
+        Map<TopicPartition, ListOffsetsClient.Spec> ages = new HashMap<>();
+        progress.behind(ends).forEach((partition, offset) -> ages.put(partition, new ListOffsetsClient.AgeOf(offset)));
         return session.offsets().lookUpEach(ages, Math.min(timeoutMs, OFFSETS_MS_MAX));
     }
 
     /** Runs a query for each group, with limited concurrency. */
     private static <T> CompletableFuture<Map<String, T>> inWaves(
             Collection<String> groupIds, Function<String, CompletableFuture<T>> question) {
-        Map<String, CompletableFuture<T>> answers = new TreeMap<>();
+        Map<String, CompletableFuture<T>> responses = new TreeMap<>();
         CompletableFuture<?> before = CompletableFuture.completedFuture(null);
         for (String groupId : groupIds) {
-            answers.put(groupId, before.thenCompose(done -> question.apply(groupId)));
-            if (answers.size() % GROUPS_AT_A_TIME == 0) {
-                before = CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
+            responses.put(groupId, before.thenCompose(done -> question.apply(groupId)));
+            if (responses.size() % GROUPS_AT_A_TIME == 0) {
+                before = CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new));
             }
         }
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> {
                     Map<String, T> found = new TreeMap<>();
-                    answers.forEach((groupId, response) -> found.put(groupId, response.join()));
+                    responses.forEach((groupId, response) -> found.put(groupId, response.join()));
                     return found;
                 });
     }
@@ -173,26 +175,27 @@ public final class Groups {
         ClientRpcSender.Request<DescribeGroupsRequest, DescribeGroupsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getDescribeGroupsMethod(),
                 DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
-                response -> GroupReplies.firstFailure(response.getGroupsList()));
+                response -> GroupAdminProtoConverter.firstFailure(response.getGroupsList()));
         CompletableFuture<io.lograft.proto.v1.GroupDescription> described = CoordinatorClient.ofGroup(session, groupId)
                 .callAsAdmin(rpc, timeoutMs)
                 .thenApply(reply -> responseOf(reply).getGroups(0));
         CompletableFuture<Map<TopicPartition, Long>> committed = committedAsync(groupId);
-        CompletableFuture<ClusterView> view = view();
+        CompletableFuture<ClientMetadataSnapshot> view = view();
         return CompletableFuture.allOf(described, committed, view)
-                .thenCompose(all ->
-                        measured(described.join(), GroupProgress.of(described.join(), committed.join(), view.join())));
+                .thenCompose(all -> measured(
+                        described.join(), GroupOffsetsAndOwners.of(described.join(), committed.join(), view.join())));
     }
 
     private CompletableFuture<GroupDescription> measured(
-            io.lograft.proto.v1.GroupDescription group, GroupProgress progress) {
-        Map<TopicPartition, OffsetLookup.Spec> ends = new HashMap<>();
-        progress.partitions().forEach(partition -> ends.put(partition, new OffsetLookup.Latest()));
+            io.lograft.proto.v1.GroupDescription group, GroupOffsetsAndOwners progress) {
+        Map<TopicPartition, ListOffsetsClient.Spec> ends = new HashMap<>();
+        progress.partitions().forEach(partition -> ends.put(partition, new ListOffsetsClient.Latest()));
         long offsetsMs = Math.min(timeoutMs, OFFSETS_MS_MAX);
         return session.offsets()
                 .lookUpEach(ends, offsetsMs)
                 .thenCompose(latest -> nextRecords(progress, latest.found())
-                        .thenApply(age -> GroupReplies.description(group, progress, latest.found(), age.found())));
+                        .thenApply(age ->
+                                GroupAdminProtoConverter.description(group, progress, latest.found(), age.found())));
     }
 
     /** Returns a group's committed offsets in existing topics, or an empty map if the group does not exist. */
@@ -213,7 +216,7 @@ public final class Groups {
         return CoordinatorClient.ofGroup(session, groupId)
                 .callAsAdmin(rpc, withinMs)
                 .thenApply(Groups::responseOf)
-                .thenCombine(view(), GroupReplies::committed);
+                .thenCombine(view(), GroupAdminProtoConverter::committed);
     }
 
     /**
@@ -241,15 +244,16 @@ public final class Groups {
             CompletableFuture<Map<TopicPartition, Long>> committed,
             OffsetTarget target,
             Collection<TopicPartition> partitions) {
-        CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> starts =
-                lookUpOffsets(partitions, new OffsetLookup.Earliest());
+        CompletableFuture<Map<TopicPartition, ListOffsetsClient.Result>> starts =
+                lookUpOffsets(partitions, new ListOffsetsClient.Earliest());
         // A group that reads uncommitted records may be anywhere up to the high watermark.
         boolean isByNumber = target.kind() == OffsetTarget.Kind.OFFSET || target.kind() == OffsetTarget.Kind.SHIFT;
-        CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> ends = lookUpOffsets(
-                partitions, new OffsetLookup.Latest(isByNumber ? Isolation.UNCOMMITTED : Isolation.COMMITTED));
-        CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> times = target.kind() == OffsetTarget.Kind.TIMESTAMP
-                ? lookUpOffsets(partitions, new OffsetLookup.AtOrAfter(target.value()))
-                : CompletableFuture.completedFuture(Map.of());
+        CompletableFuture<Map<TopicPartition, ListOffsetsClient.Result>> ends = lookUpOffsets(
+                partitions, new ListOffsetsClient.Latest(isByNumber ? Isolation.UNCOMMITTED : Isolation.COMMITTED));
+        CompletableFuture<Map<TopicPartition, ListOffsetsClient.Result>> times =
+                target.kind() == OffsetTarget.Kind.TIMESTAMP
+                        ? lookUpOffsets(partitions, new ListOffsetsClient.AtOrAfter(target.value()))
+                        : CompletableFuture.completedFuture(Map.of());
         return CompletableFuture.allOf(committed, starts, ends, times)
                 .thenApply(all -> partitions.stream()
                         .distinct()
@@ -260,7 +264,7 @@ public final class Groups {
                             Long before = committed.join().get(partition);
                             long logStart = starts.join().get(partition).offset();
                             long logEnd = ends.join().get(partition).offset();
-                            OffsetLookup.Result found = times.join().get(partition);
+                            ListOffsetsClient.Result found = times.join().get(partition);
                             long wanted = target.in(
                                     logStart,
                                     logEnd,
@@ -277,12 +281,12 @@ public final class Groups {
                         .toList());
     }
 
-    private CompletableFuture<Map<TopicPartition, OffsetLookup.Result>> lookUpOffsets(
-            Collection<TopicPartition> partitions, OffsetLookup.Spec spec) {
-        Map<TopicPartition, OffsetLookup.Spec> questions = new HashMap<>();
+    private CompletableFuture<Map<TopicPartition, ListOffsetsClient.Result>> lookUpOffsets(
+            Collection<TopicPartition> partitions, ListOffsetsClient.Spec spec) {
+        Map<TopicPartition, ListOffsetsClient.Spec> questions = new HashMap<>();
         partitions.forEach(partition -> questions.put(partition, spec));
         return view().thenCompose(view -> {
-            partitions.forEach(partition -> GroupProgress.topic(view, partition));
+            partitions.forEach(partition -> GroupOffsetsAndOwners.topic(view, partition));
             return session.offsets().lookUpAll(questions, timeoutMs).thenApply(Groups::responseOf);
         });
     }
@@ -302,13 +306,13 @@ public final class Groups {
                     CommitOffsetsRequest.Builder request = CommitOffsetsRequest.newBuilder()
                             .setGroupId(groupId)
                             .setGenerationId(FROM_OUTSIDE);
-                    partitions.forEach(partition -> request.addOffsets(GroupReplies.commit(
-                            GroupProgress.topic(view, partition).id(), partition, offsets.get(partition))));
+                    partitions.forEach(partition -> request.addOffsets(GroupAdminProtoConverter.commit(
+                            GroupOffsetsAndOwners.topic(view, partition).id(), partition, offsets.get(partition))));
                     ClientRpcSender.Request<CommitOffsetsRequest, CommitOffsetsResponse> rpc =
                             new ClientRpcSender.Request<>(
                                     GroupServiceGrpc.getCommitOffsetsMethod(),
                                     request.build(),
-                                    response -> GroupReplies.firstFailure(partitions, response));
+                                    response -> GroupAdminProtoConverter.firstFailure(partitions, response));
                     return CoordinatorClient.ofGroup(session, groupId).callAsAdmin(rpc, timeoutMs);
                 })
                 .thenApply(Groups::responseOf)
@@ -328,7 +332,7 @@ public final class Groups {
         ClientRpcSender.Request<DeleteGroupsRequest, DeleteGroupsResponse> rpc = new ClientRpcSender.Request<>(
                 GroupServiceGrpc.getDeleteGroupsMethod(),
                 DeleteGroupsRequest.newBuilder().addGroupIds(groupId).build(),
-                response -> GroupReplies.firstFailure(response.getResultsList()),
+                response -> GroupAdminProtoConverter.firstFailure(response.getResultsList()),
                 ErrorCode.UNKNOWN_GROUP);
         return CoordinatorClient.ofGroup(session, groupId)
                 .callAsAdmin(rpc, timeoutMs)
@@ -346,7 +350,7 @@ public final class Groups {
                             DeleteOffsetsRequest.newBuilder().setGroupId(groupId);
                     partitions.stream()
                             .collect(Collectors.groupingBy(partition ->
-                                    GroupProgress.topic(view, partition).id()))
+                                    GroupOffsetsAndOwners.topic(view, partition).id()))
                             .forEach((topic, its) -> request.addPartitions(TopicPartitions.newBuilder()
                                     .setTopicId(WireBytes.topicId(topic))
                                     .addAllPartitions(its.stream()
@@ -363,7 +367,7 @@ public final class Groups {
                 .thenApply(Groups::responseOf));
     }
 
-    private CompletableFuture<ClusterView> view() {
+    private CompletableFuture<ClientMetadataSnapshot> view() {
         return session.metadata().await(view -> !view.isEmpty(), timeoutMs).thenApply(Groups::responseOf);
     }
 

@@ -98,7 +98,7 @@ public final class QueueConsumer implements AutoCloseable {
                 options.hasReceipts,
                 new QueueWorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
         QueueWorkerRuntime started = new QueueWorkerRuntime(
-                session, settings, QueueCalls::exception, warning -> warningListener.accept(warning));
+                session, settings, QueueAdminCalls::exception, warning -> warningListener.accept(warning));
         if (isRenewing) {
             started.enableAutoRenew();
         }

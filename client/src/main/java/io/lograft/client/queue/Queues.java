@@ -5,7 +5,7 @@ import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.group.Groups;
 import io.lograft.client.group.OffsetTarget;
@@ -58,7 +58,7 @@ public final class Queues {
     private final QueueTopics topicAdmin;
     private final Groups groups;
     private final Function<String, Consumer> consumers;
-    private final QueueCalls calls;
+    private final QueueAdminCalls calls;
     private final long timeoutMs;
 
     /**
@@ -93,7 +93,7 @@ public final class Queues {
         this.groups = groups;
         this.consumers = consumers;
         this.timeoutMs = timeout.toMillis();
-        this.calls = new QueueCalls(session, timeoutMs);
+        this.calls = new QueueAdminCalls(session, timeoutMs);
     }
 
     /**
@@ -179,7 +179,7 @@ public final class Queues {
 
     private void start(String queue, DescribeQueueResponse found, Collection<String> topics) {
         topics.forEach(calls::topic);
-        QueueReplies.changedCount(
+        QueueProtoConverter.changedCount(
                 command(commandOf(queue, found, CommandQueueRequest.Kind.KIND_START), topics, timeoutMs)
                         .values());
     }
@@ -199,7 +199,7 @@ public final class Queues {
         if (topics.isEmpty() && found.getTopicsCount() == 0) {
             throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no topic yet: name one");
         }
-        ClusterView view = calls.view();
+        ClientMetadataSnapshot view = calls.view();
         checkExist(topics.stream().filter(name -> view.topic(name).isEmpty()).toList());
         return found;
     }
@@ -251,7 +251,7 @@ public final class Queues {
     private QueueDescription describe(String queue, CommandQueueRequest.Kind kind, byte[] key) {
         DescribeQueueResponse found = find(queue);
         CommandQueueRequest.Builder command = withKey(commandOf(queue, found, kind), key);
-        return QueueReplies.description(
+        return QueueProtoConverter.description(
                 queue, found, command(command, found.getTopicsList(), Math.min(timeoutMs, DESCRIBE_MS_MAX)));
     }
 
@@ -272,7 +272,7 @@ public final class Queues {
         DescribeQueueResponse found = find(queue);
         CommandQueueRequest.Builder command =
                 withKey(commandOf(queue, found, CommandQueueRequest.Kind.KIND_RETRY), key);
-        return QueueReplies.changedCount(
+        return QueueProtoConverter.changedCount(
                 command(command, found.getTopicsList(), timeoutMs).values());
     }
 
@@ -290,7 +290,7 @@ public final class Queues {
 
     private Map<TopicPartition, QueuePartitionReport> command(
             CommandQueueRequest.Builder command, Collection<String> topics, long withinMs) {
-        return calls.command(command.build(), QueueCalls.partitions(calls.view(), topics), withinMs);
+        return calls.command(command.build(), QueueAdminCalls.partitions(calls.view(), topics), withinMs);
     }
 
     /**
@@ -328,11 +328,11 @@ public final class Queues {
         if (topic.isEmpty()) {
             throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no dead-letter topic");
         }
-        ClusterView view = calls.view();
-        Set<TopicPartition> partitions = Set.copyOf(QueueCalls.partitions(view, found.getTopicsList()));
+        ClientMetadataSnapshot view = calls.view();
+        Set<TopicPartition> partitions = Set.copyOf(QueueAdminCalls.partitions(view, found.getTopicsList()));
         List<Redriven> parts = new ArrayList<>();
         try (Consumer consumer = consumers.apply(queue + ".redrive")) {
-            DeadLetterReader.read(consumer, queue, topic, timeoutMs, (source, offsets) -> {
+            DeadLetterOffsetReader.read(consumer, queue, topic, timeoutMs, (source, offsets) -> {
                 boolean isThere = partitions.contains(source.partition()) && source.isIn(view);
                 parts.add(
                         new Redriven(offsets.size(), isThere ? redrive(queue, found, source.partition(), offsets) : 0));
@@ -349,7 +349,7 @@ public final class Queues {
             CommandQueueRequest command = commandOf(queue, found, CommandQueueRequest.Kind.KIND_REDRIVE)
                     .addAllOffsets(offsets.subList(from, Math.min(offsets.size(), from + REDRIVEN_MAX)))
                     .build();
-            offered += QueueReplies.changedCount(
+            offered += QueueProtoConverter.changedCount(
                     calls.command(command, List.of(source), timeoutMs).values());
         }
         return offered;
@@ -366,12 +366,12 @@ public final class Queues {
         checkExist(topics);
         topics.forEach(calls::topic);
         Collection<String> meant = topics.isEmpty() ? found.getTopicsList() : topics;
-        List<TopicPartition> partitions = QueueCalls.partitions(calls.view(), meant);
+        List<TopicPartition> partitions = QueueAdminCalls.partitions(calls.view(), meant);
         Map<TopicPartition, Long> starts = new HashMap<>();
         if (target.kind() == OffsetTarget.Kind.SHIFT) {
             Map<TopicPartition, QueuePartitionReport> reports =
                     command(commandOf(queue, found, CommandQueueRequest.Kind.KIND_DESCRIBE), meant, timeoutMs);
-            QueueReplies.changedCount(reports.values());
+            QueueProtoConverter.changedCount(reports.values());
             reports.forEach((partition, report) -> starts.put(partition, report.getStartOffset()));
             starts.values().removeIf(offset -> offset < 0);
         }
@@ -385,17 +385,17 @@ public final class Queues {
      * while the queue has workers.
      */
     public void reset(String queue, Map<TopicPartition, Long> offsets) {
-        ClusterView view = calls.view();
+        ClientMetadataSnapshot view = calls.view();
         ResetQueueRequest.Builder request = ResetQueueRequest.newBuilder().setQueue(queue);
         offsets.forEach((partition, offset) -> request.addPositionsBuilder()
-                .setPartition(QueueCalls.id(view, partition))
+                .setPartition(QueueAdminCalls.id(view, partition))
                 .setOffset(offset));
         calls.coordinator(
                 queue,
                 new ClientRpcSender.Request<>(
                         QueueServiceGrpc.getResetQueueMethod(),
                         request.build(),
-                        answer -> QueueReplies.firstFailure(answer.getReportsList())));
+                        response -> QueueProtoConverter.firstFailure(response.getReportsList())));
     }
 
     /** Deletes a queue's state and settings, but no topic. Throws with GROUP_NOT_EMPTY while it has workers. */
@@ -405,7 +405,7 @@ public final class Queues {
                 new ClientRpcSender.Request<>(
                         QueueServiceGrpc.getDeleteQueueMethod(),
                         DeleteQueueRequest.newBuilder().setQueue(queue).build(),
-                        answer -> null,
+                        response -> null,
                         ErrorCode.UNKNOWN_GROUP));
     }
 

@@ -107,26 +107,26 @@ public final class ReassignmentCalls {
         });
     }
 
-    private static LograftException failure(ClientRpcSender.Reply<ReassignPartitionsResponse> reply, int asked) {
+    private static LograftException failure(ClientRpcSender.Reply<ReassignPartitionsResponse> reply, int requested) {
         if (reply.failure() != null) {
             return new LograftException(reply.failure());
         }
         int answered = reply.response().getResultsCount();
-        return answered == asked
+        return answered == requested
                 ? null
                 : new LograftException(
-                        ErrorCode.INTERNAL, "the broker answered " + answered + " of " + asked + " partitions");
+                        ErrorCode.INTERNAL, "the broker answered " + answered + " of " + requested + " partitions");
     }
 
     private static List<ReassignmentOutcome> outcomes(
-            List<PartitionTarget> asked, ClientRpcSender.Reply<ReassignPartitionsResponse> reply) {
-        List<ReassignmentOutcome> outcomes = new ArrayList<>(asked.size());
-        for (int i = 0; i < asked.size(); i++) {
+            List<PartitionTarget> requested, ClientRpcSender.Reply<ReassignPartitionsResponse> reply) {
+        List<ReassignmentOutcome> outcomes = new ArrayList<>(requested.size());
+        for (int i = 0; i < requested.size(); i++) {
             ReassignmentResult result = reply.response().getResults(i);
             boolean isCancelledBefore = reply.mayBeDone()
                     && ErrorCodes.fromProto(result.getFailure().getCode()) == ErrorCode.NO_REASSIGNMENT;
             outcomes.add(new ReassignmentOutcome(
-                    partition(asked.get(i)),
+                    partition(requested.get(i)),
                     result.hasFailure() && !isCancelledBefore
                             ? Optional.of(new LograftException(ErrorCodes.read(result.getFailure())))
                             : Optional.empty()));

@@ -26,8 +26,8 @@ final class AnyBrokerCallRouter {
     }
 
     /** A starting broker describes an empty cluster, so that an operator can see that it has found no controller. */
-    private static boolean isWithoutMetadata(Object answer) {
-        return answer instanceof DescribeClusterResponse cluster && cluster.getBrokersCount() == 0;
+    private static boolean isWithoutMetadata(Object response) {
+        return response instanceof DescribeClusterResponse cluster && cluster.getBrokersCount() == 0;
     }
 
     /** Rotates one call through the brokers, and backs off only after all have been tried. */

@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
@@ -37,7 +37,7 @@ public final class AppendAtOffsetSender {
         return loop.orClosed(done);
     }
 
-    private static int leader(ClusterView view, TopicPartition partition) {
+    private static int leader(ClientMetadataSnapshot view, TopicPartition partition) {
         return view.topic(partition.topic())
                 .filter(topic -> partition.partition() < topic.partitions().size())
                 .map(topic -> topic.partitions().get(partition.partition()).leader())
@@ -49,14 +49,14 @@ public final class AppendAtOffsetSender {
             ByteBuffer batches,
             long timeoutMs,
             CompletableFuture<ClientRpcSender.Reply<Long>> done) {
-        ClusterView view = metadata.view();
+        ClientMetadataSnapshot view = metadata.view();
         int leader = leader(view, partition);
         if (leader < 0) {
             done.complete(ClientRpcSender.Reply.failed(
                     new Failure(ErrorCode.LEADER_NOT_AVAILABLE, "partition " + partition + " has no leader")));
             return;
         }
-        ClusterView.Topic topic = view.topics().get(partition.topic());
+        ClientMetadataSnapshot.Topic topic = view.topics().get(partition.topic());
         AppendAtOffsetRequest request = AppendAtOffsetRequest.newBuilder()
                 .setTopicId(WireBytes.topicId(topic.id()))
                 .setPartition(partition.partition())
@@ -84,17 +84,19 @@ public final class AppendAtOffsetSender {
     }
 
     private ClientRpcSender.Reply<Long> nextOffsetOf(
-            ClusterView.Topic topic, TopicPartition partition, ClientRpcSender.Reply<AppendAtOffsetResponse> reply) {
+            ClientMetadataSnapshot.Topic topic,
+            TopicPartition partition,
+            ClientRpcSender.Reply<AppendAtOffsetResponse> reply) {
         if (reply.failure() != null) {
             return ClientRpcSender.Reply.failed(reply.failure());
         }
-        AppendAtOffsetResponse answer = reply.response();
-        if (!answer.hasFailure()) {
-            return new ClientRpcSender.Reply<>(answer.getNextOffset(), null);
+        AppendAtOffsetResponse response = reply.response();
+        if (!response.hasFailure()) {
+            return new ClientRpcSender.Reply<>(response.getNextOffset(), null);
         }
-        if (answer.hasLeaderHint()) {
-            metadata.hint(topic.id(), partition.partition(), answer.getLeaderHint());
+        if (response.hasLeaderHint()) {
+            metadata.hint(topic.id(), partition.partition(), response.getLeaderHint());
         }
-        return ClientRpcSender.Reply.failed(ErrorCodes.read(answer.getFailure()));
+        return ClientRpcSender.Reply.failed(ErrorCodes.read(response.getFailure()));
     }
 }

@@ -6,8 +6,8 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.ExternalAddresses;
+import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ExternalAddressSelector;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.wire.CallTarget;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.Map;
  * works:
  *
  * <ol>
- *   <li>the broker's {@link ExternalAddresses external address}
+ *   <li>the broker's {@link ExternalAddressSelector external address}
  *   <li>its advertised address
  *   <li>any other connection on which it has answered
  *   <li>a connected broker, which relays calls of {@code relay.<broker id>.<service>/<method>}
@@ -38,7 +38,7 @@ public final class ClientConnectionPool {
     private final ChannelSecurity security;
     private final Map<ServerAddress, BrokerConnection> connections = new LinkedHashMap<>();
     private final Map<String, MethodDescriptor<?, ?>> relayed = new HashMap<>();
-    private ClusterView view = ClusterView.EMPTY;
+    private ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
     private Map<Integer, ServerAddress> external = Map.of();
     private boolean mayBeOutside = true;
     private boolean isClosed;
@@ -68,10 +68,10 @@ public final class ClientConnectionPool {
         mayBeOutside = false;
     }
 
-    void viewChanged(ClusterView newView) {
+    void viewChanged(ClientMetadataSnapshot newView) {
         view = newView;
         if (mayBeOutside) {
-            external = ExternalAddresses.of(bootstrap, newView.brokers().values());
+            external = ExternalAddressSelector.of(bootstrap, newView.brokers().values());
         }
     }
 
@@ -86,7 +86,7 @@ public final class ClientConnectionPool {
             return owner.candidates();
         }
         List<ServerAddress> addresses = new ArrayList<>(bootstrap);
-        for (ClusterView.Broker broker : view.brokers().values()) {
+        for (ClientMetadataSnapshot.Broker broker : view.brokers().values()) {
             if (!broker.isFenced()) {
                 addressesOf(broker).stream()
                         .filter(address -> !addresses.contains(address))
@@ -101,7 +101,7 @@ public final class ClientConnectionPool {
      * a failed DNS lookup can take seconds. It is needed inside a container, where {@code localhost:7400} looks like an
      * external address.
      */
-    private List<ServerAddress> addressesOf(ClusterView.Broker broker) {
+    private List<ServerAddress> addressesOf(ClientMetadataSnapshot.Broker broker) {
         if (security.tunnel().isPresent()) {
             // Every address leads to the broker at the end of the tunnel.
             return List.of();
@@ -158,7 +158,7 @@ public final class ClientConnectionPool {
 
     private <Q, R> ClientCall<Q, R> route(int brokerId, MethodDescriptor<Q, R> method, CallOptions options) {
         CallTarget target = new CallTarget(view.clusterId(), brokerId);
-        ClusterView.Broker broker = view.brokers().get(brokerId);
+        ClientMetadataSnapshot.Broker broker = view.brokers().get(brokerId);
         List<ServerAddress> addresses = broker == null ? List.of() : addressesOf(broker);
         for (ServerAddress address : addresses) {
             if (connection(address).mayLeadTo(brokerId)) {

@@ -4,9 +4,9 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
-import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.MetadataCache;
-import io.lograft.client.core.MetadataDeadline;
+import io.lograft.client.core.ClientMetadataCache;
+import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientMetadataWaitDeadline;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
@@ -47,11 +47,11 @@ public final class ClientMetadataUpdater {
 
     private final ClientLoop loop;
     private final ClientConnectionPool connections;
-    private final MetadataCache cache = new MetadataCache();
-    private final List<Consumer<ClusterView>> listeners = new ArrayList<>();
+    private final ClientMetadataCache cache = new ClientMetadataCache();
+    private final List<Consumer<ClientMetadataSnapshot>> listeners = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
 
-    private volatile ClusterView view = ClusterView.EMPTY;
+    private volatile ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
     private boolean isStarted;
     private boolean isClosed;
     private Watch watch;
@@ -66,9 +66,9 @@ public final class ClientMetadataUpdater {
     private volatile Failure outage;
 
     private record Waiter(
-            Predicate<ClusterView> isEnough,
-            MetadataDeadline deadline,
-            CompletableFuture<ClientRpcSender.Reply<ClusterView>> done) {}
+            Predicate<ClientMetadataSnapshot> isEnough,
+            ClientMetadataWaitDeadline deadline,
+            CompletableFuture<ClientRpcSender.Reply<ClientMetadataSnapshot>> done) {}
 
     ClientMetadataUpdater(ClientLoop loop, ClientConnectionPool connections) {
         this.loop = loop;
@@ -76,7 +76,7 @@ public final class ClientMetadataUpdater {
     }
 
     /** The newest view. */
-    public ClusterView view() {
+    public ClientMetadataSnapshot view() {
         return view;
     }
 
@@ -91,8 +91,8 @@ public final class ClientMetadataUpdater {
     }
 
     /** Completes with the first view that satisfies the predicate, or with the last failure after the timeout. */
-    public CompletableFuture<ClientRpcSender.Reply<ClusterView>> await(
-            Predicate<ClusterView> isEnough, long timeoutMs) {
+    public CompletableFuture<ClientRpcSender.Reply<ClientMetadataSnapshot>> await(
+            Predicate<ClientMetadataSnapshot> isEnough, long timeoutMs) {
         return await(isEnough, timeoutMs, timeoutMs);
     }
 
@@ -100,21 +100,21 @@ public final class ClientMetadataUpdater {
      * Waits for a view that satisfies the predicate. {@code timeoutMs} runs only while a broker responds, and
      * {@code timeoutMsMax} limits the whole wait.
      */
-    public CompletableFuture<ClientRpcSender.Reply<ClusterView>> await(
-            Predicate<ClusterView> isEnough, long timeoutMs, long timeoutMsMax) {
-        CompletableFuture<ClientRpcSender.Reply<ClusterView>> done = new CompletableFuture<>();
+    public CompletableFuture<ClientRpcSender.Reply<ClientMetadataSnapshot>> await(
+            Predicate<ClientMetadataSnapshot> isEnough, long timeoutMs, long timeoutMsMax) {
+        CompletableFuture<ClientRpcSender.Reply<ClientMetadataSnapshot>> done = new CompletableFuture<>();
         start();
         loop.execute(() -> {
             if (isEnough.test(view)) {
                 done.complete(new ClientRpcSender.Reply<>(view, null));
                 return;
             }
-            Waiter waiter =
-                    new Waiter(isEnough, new MetadataDeadline(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
+            Waiter waiter = new Waiter(
+                    isEnough, new ClientMetadataWaitDeadline(timeoutMs, timeoutMsMax, ClientLoop.nowMs()), done);
             waiters.add(waiter);
             checkDeadline(waiter);
         });
-        return loop.orAtEnd(done, new ClientRpcSender.Reply<>(ClusterView.EMPTY, ClientLoop.CLOSED));
+        return loop.orAtEnd(done, new ClientRpcSender.Reply<>(ClientMetadataSnapshot.EMPTY, ClientLoop.CLOSED));
     }
 
     /** Returns why no known broker can be reached, or empty if one can. Thread-safe. */
@@ -139,18 +139,18 @@ public final class ClientMetadataUpdater {
     }
 
     /** Calls the listener on the loop with every view from now on. */
-    public void onChange(Consumer<ClusterView> listener) {
+    public void onChange(Consumer<ClientMetadataSnapshot> listener) {
         listeners.add(listener);
     }
 
     /** Removes a listener. */
-    public void removeListener(Consumer<ClusterView> listener) {
+    public void removeListener(Consumer<ClientMetadataSnapshot> listener) {
         listeners.remove(listener);
     }
 
     /** Applies a broker's leader hint at once. */
     void hint(TopicId topic, int partition, LeaderHint hint) {
-        if (cache.applyHint(topic, partition, WireMetadata.leader(hint), hint.getLeaderEpoch())) {
+        if (cache.applyHint(topic, partition, MetadataUpdateProtoDecoder.leader(hint), hint.getLeaderEpoch())) {
             publish();
         }
     }
@@ -225,10 +225,10 @@ public final class ClientMetadataUpdater {
     }
 
     private void publish() {
-        ClusterView newest = cache.view();
+        ClientMetadataSnapshot newest = cache.view();
         view = newest;
         connections.viewChanged(newest);
-        for (Consumer<ClusterView> listener : List.copyOf(listeners)) {
+        for (Consumer<ClientMetadataSnapshot> listener : List.copyOf(listeners)) {
             listener.accept(newest);
         }
         waiters.removeIf(waiter -> {
@@ -302,7 +302,7 @@ public final class ClientMetadataUpdater {
             if (!isInUse()) {
                 return;
             }
-            switch (cache.apply(WireMetadata.update(message))) {
+            switch (cache.apply(MetadataUpdateProtoDecoder.update(message))) {
                 case OTHER_CLUSTER ->
                     replace(new Failure(
                             ErrorCode.CLUSTER_ID_MISMATCH,

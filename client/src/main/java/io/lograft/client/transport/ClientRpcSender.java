@@ -7,7 +7,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.lograft.client.core.CallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
-import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
@@ -106,14 +106,15 @@ public final class ClientRpcSender {
     }
 
     /** Makes attempts until one succeeds, the rule forbids a retry, or the timeout expires. */
-    public <R> CompletableFuture<Reply<R>> callWithRetries(ClientCallRouter<R> router, RetryRule rule, long timeoutMs) {
+    public <R> CompletableFuture<Reply<R>> callWithRetries(
+            ClientCallRouter<R> router, ClientRetryPolicy rule, long timeoutMs) {
         CompletableFuture<Reply<R>> done = new CompletableFuture<>();
         callWithRetries(router, rule, timeoutMs, done::complete);
         return loop.orAtEnd(done, new Reply<>(null, ClientLoop.CLOSED, true, true));
     }
 
     private <R> void callWithRetries(
-            ClientCallRouter<R> router, RetryRule rule, long timeoutMs, Consumer<Reply<R>> done) {
+            ClientCallRouter<R> router, ClientRetryPolicy rule, long timeoutMs, Consumer<Reply<R>> done) {
         CallRetryLoop<R> retries = new CallRetryLoop<>(router, rule, timeoutMs, new CallRetryLoop.Port<>() {
             @Override
             public long nowMs() {
@@ -126,21 +127,21 @@ public final class ClientRpcSender {
             }
 
             @Override
-            public void ended(R answer, Failure failure, boolean wasRepeated, boolean mayBeDone) {
-                done.accept(new Reply<>(answer, failure, wasRepeated, mayBeDone));
+            public void ended(R response, Failure failure, boolean wasRepeated, boolean mayBeDone) {
+                done.accept(new Reply<>(response, failure, wasRepeated, mayBeDone));
             }
         });
         loop.execute(retries::next);
     }
 
     /** Tries one broker after another until one responds. */
-    public <Q, R> CompletableFuture<Reply<R>> anyBroker(Request<Q, R> rpc, RetryRule rule, long timeoutMs) {
+    public <Q, R> CompletableFuture<Reply<R>> anyBroker(Request<Q, R> rpc, ClientRetryPolicy rule, long timeoutMs) {
         return callWithRetries(anyBroker.route(rpc), rule, timeoutMs);
     }
 
     /** Sends the request to any broker with the default retry rule. */
     public <Q, R> CompletableFuture<Reply<R>> anyBroker(Request<Q, R> rpc, long timeoutMs) {
-        return anyBroker(rpc, RetryRule.ANY_BROKER, timeoutMs);
+        return anyBroker(rpc, ClientRetryPolicy.ANY_BROKER, timeoutMs);
     }
 
     /**
@@ -148,25 +149,27 @@ public final class ClientRpcSender {
      * if the client closes.
      */
     public <Q, R> void anyBroker(Request<Q, R> rpc, long timeoutMs, Consumer<Reply<R>> done) {
-        callWithRetries(anyBroker.route(rpc), RetryRule.ANY_BROKER, timeoutMs, done);
+        callWithRetries(anyBroker.route(rpc), ClientRetryPolicy.ANY_BROKER, timeoutMs, done);
     }
 
     /** Sends the request to all unfenced brokers, and returns their responses by id. */
     public <Q, R> CompletableFuture<Reply<Map<Integer, R>>> everyBroker(Request<Q, R> rpc, long timeoutMs) {
         return callWithRetries(
-                new AllBrokersCallRouter<>(this, metadata, connections, rpc), RetryRule.GROUP_OPERATOR, timeoutMs);
+                new AllBrokersCallRouter<>(this, metadata, connections, rpc),
+                ClientRetryPolicy.GROUP_OPERATOR,
+                timeoutMs);
     }
 
     /** Queries the leaders, and returns results for all partitions or else a failure. */
     public <Q, R, A> CompletableFuture<Reply<Map<TopicPartition, A>>> leadersOfAll(
             Collection<TopicPartition> partitions,
-            PartitionLeaderRpc<Q, R, A> question,
-            RetryRule rule,
+            PartitionLeaderRpc<Q, R, A> rpc,
+            ClientRetryPolicy rule,
             long timeoutMs) {
         metadata.start();
         return callWithRetries(
                 new PartitionLeaderCallRouter<>(
-                        metadata, connections, question, partitions, PartitionLeaderCallRouter.Need.ALL),
+                        metadata, connections, rpc, partitions, PartitionLeaderCallRouter.Need.ALL),
                 rule,
                 timeoutMs);
     }
@@ -177,12 +180,12 @@ public final class ClientRpcSender {
      */
     public <Q, R, A> CompletableFuture<Map<TopicPartition, Reply<A>>> leadersOfEach(
             Collection<TopicPartition> partitions,
-            PartitionLeaderRpc<Q, R, A> question,
-            RetryRule rule,
+            PartitionLeaderRpc<Q, R, A> rpc,
+            ClientRetryPolicy rule,
             long timeoutMs) {
         metadata.start();
         PartitionLeaderCallRouter<Q, R, A> route = new PartitionLeaderCallRouter<>(
-                metadata, connections, question, partitions, PartitionLeaderCallRouter.Need.EACH);
+                metadata, connections, rpc, partitions, PartitionLeaderCallRouter.Need.EACH);
         return callWithRetries(route, rule, timeoutMs)
                 .thenApply(end -> ClientLoop.CLOSED.equals(end.failure())
                         ? partitions.stream()
@@ -227,7 +230,7 @@ public final class ClientRpcSender {
     /** Makes one call without retries. Runs on the client loop. */
     public static <Q, R> void unary(
             Channel channel, MethodDescriptor<Q, R> method, Q request, long timeoutMs, Consumer<Reply<R>> done) {
-        GrpcCallTracer progress = new GrpcCallTracer();
+        GrpcCallDeliveryTracker progress = new GrpcCallDeliveryTracker();
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
                 .withStreamTracerFactory(progress);

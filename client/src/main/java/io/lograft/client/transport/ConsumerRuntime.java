@@ -1,6 +1,6 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.fetch.FetchCredit;
 import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.PartitionFetcher;
@@ -47,13 +47,13 @@ public final class ConsumerRuntime {
     private final ClientLoop loop;
     private final ClientMetadataUpdater metadata;
     private final ClientConnectionPool connections;
-    private final OffsetLookup offsets;
+    private final ListOffsetsClient offsets;
     private final Settings settings;
     private final BlockingQueue<FetchedChunk> chunks = new LinkedBlockingQueue<>();
     private final Map<TopicPartition, Long> highWatermarks = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Long> logStarts = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Failure> readFailures = new ConcurrentHashMap<>();
-    private final Consumer<ClusterView> onView = this::onView;
+    private final Consumer<ClientMetadataSnapshot> onView = this::onView;
 
     private final Map<TopicPartition, PartitionState> partitionStates = new HashMap<>();
     /** The partition count of each topic that is assigned as a whole. */
@@ -87,7 +87,7 @@ public final class ConsumerRuntime {
         private final TopicPartition partition;
         private final PartitionFetcher reader;
         private TopicId topicId;
-        private ClusterView seenView;
+        private ClientMetadataSnapshot seenView;
         /** Its topic was deleted. */
         private boolean isGone;
 
@@ -115,7 +115,7 @@ public final class ConsumerRuntime {
             ClientLoop loop,
             ClientMetadataUpdater metadata,
             ClientConnectionPool connections,
-            OffsetLookup offsets,
+            ListOffsetsClient offsets,
             Settings settings) {
         this.loop = loop;
         this.metadata = metadata;
@@ -235,7 +235,7 @@ public final class ConsumerRuntime {
         }
     }
 
-    private void onView(ClusterView view) {
+    private void onView(ClientMetadataSnapshot view) {
         for (PartitionState state : List.copyOf(partitionStates.values())) {
             step(state, PartitionFetcherEvent.Wake.INSTANCE);
         }
@@ -251,7 +251,7 @@ public final class ConsumerRuntime {
         }
     }
 
-    private static int partitionCount(ClusterView view, String topic) {
+    private static int partitionCount(ClientMetadataSnapshot view, String topic) {
         return view.topic(topic).map(known -> known.partitions().size()).orElse(0);
     }
 
@@ -327,7 +327,7 @@ public final class ConsumerRuntime {
     private void step(PartitionState state, PartitionFetcherEvent event) {
         List<PartitionFetcherEffect> effects = new ArrayList<>();
         long nowMs = ClientLoop.nowMs();
-        ClusterView view = metadata.view();
+        ClientMetadataSnapshot view = metadata.view();
         if (state.seenView != view && !view.isEmpty()) {
             state.seenView = view;
             updateLeader(state, view, nowMs, effects);
@@ -338,8 +338,8 @@ public final class ConsumerRuntime {
     }
 
     private void updateLeader(
-            PartitionState state, ClusterView view, long nowMs, List<PartitionFetcherEffect> effects) {
-        ClusterView.Topic topic = view.topics().get(state.partition.topic());
+            PartitionState state, ClientMetadataSnapshot view, long nowMs, List<PartitionFetcherEffect> effects) {
+        ClientMetadataSnapshot.Topic topic = view.topics().get(state.partition.topic());
         boolean isKnown = topic != null
                 && state.partition.partition() < topic.partitions().size();
         if (!isKnown || (state.topicId != null && !topic.id().equals(state.topicId))) {
@@ -358,7 +358,7 @@ public final class ConsumerRuntime {
         }
         state.topicId = topic.id();
         byId.put(new PartitionId(topic.id(), state.partition.partition()), state);
-        ClusterView.Partition now = topic.partitions().get(state.partition.partition());
+        ClientMetadataSnapshot.Partition now = topic.partitions().get(state.partition.partition());
         state.reader.on(
                 new PartitionFetcherEvent.LeaderIs(
                         now.leader(), now.leaderEpoch(), view.followerIn(settings.rack(), now)),

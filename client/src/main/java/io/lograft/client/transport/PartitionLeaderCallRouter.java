@@ -2,8 +2,8 @@ package io.lograft.client.transport;
 
 import io.lograft.client.core.CallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
-import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
@@ -36,7 +36,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
 
     private final ClientMetadataUpdater metadata;
     private final ClientConnectionPool connections;
-    private final PartitionLeaderRpc<Q, R, A> question;
+    private final PartitionLeaderRpc<Q, R, A> rpc;
     private final Need need;
     private final Set<TopicPartition> open;
     private final Map<TopicPartition, ClientRpcSender.Reply<A>> replies = new HashMap<>();
@@ -49,12 +49,12 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
     PartitionLeaderCallRouter(
             ClientMetadataUpdater metadata,
             ClientConnectionPool connections,
-            PartitionLeaderRpc<Q, R, A> question,
+            PartitionLeaderRpc<Q, R, A> rpc,
             Collection<TopicPartition> partitions,
             Need need) {
         this.metadata = metadata;
         this.connections = connections;
-        this.question = question;
+        this.rpc = rpc;
         this.need = need;
         this.open = new LinkedHashSet<>(partitions);
     }
@@ -67,7 +67,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
     @Override
     public void attempt(CallRetryLoop<Map<TopicPartition, A>> retries) {
         retriableFailure = null;
-        ClusterView view = metadata.view();
+        ClientMetadataSnapshot view = metadata.view();
         Map<Integer, List<TopicPartition>> byLeader = new HashMap<>();
         for (TopicPartition partition : List.copyOf(open)) {
             Failure absence = view.isEmpty() ? metadata.lastFailure() : view.absenceOf(partition);
@@ -98,15 +98,18 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
     }
 
     private void sendToLeader(
-            CallRetryLoop<Map<TopicPartition, A>> retries, int leader, ClusterView view, List<TopicPartition> asked) {
+            CallRetryLoop<Map<TopicPartition, A>> retries,
+            int leader,
+            ClientMetadataSnapshot view,
+            List<TopicPartition> requested) {
         pending++;
-        Q request = question.request().apply(view, asked);
-        ClientRpcSender.unary(connections.channelTo(leader), question.method(), request, retries.timeoutMs(), reply -> {
+        Q request = rpc.request().apply(view, requested);
+        ClientRpcSender.unary(connections.channelTo(leader), rpc.method(), request, retries.timeoutMs(), reply -> {
             List<ClientRpcSender.Reply<A>> parts =
-                    reply.failure() == null ? question.replies().apply(reply.response()) : List.of();
+                    reply.failure() == null ? rpc.replies().apply(reply.response()) : List.of();
             Failure whole = reply.failure() == null ? LEFT_OUT : reply.failure();
-            for (int at = 0; at < asked.size(); at++) {
-                TopicPartition partition = asked.get(at);
+            for (int at = 0; at < requested.size(); at++) {
+                TopicPartition partition = requested.get(at);
                 recordReply(
                         retries,
                         partition,
@@ -119,7 +122,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
     }
 
     /** An attempt that had all the time keeps its time-out, because a change that timed out may have been made. */
-    private Failure cause(RetryRule rule, TopicPartition partition, Failure failure) {
+    private Failure cause(ClientRetryPolicy rule, TopicPartition partition, Failure failure) {
         ClientRpcSender.Reply<A> earlier = replies.get(partition);
         return earlier != null && rule.cutsAttemptsShort() ? failure.after(earlier.failure()) : failure;
     }
@@ -143,9 +146,9 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
         } else if (fatalFailure != null) {
             retries.giveUp(fatalFailure);
         } else {
-            Map<TopicPartition, A> answers = new HashMap<>();
-            replies.forEach((partition, reply) -> answers.put(partition, reply.response()));
-            retries.succeed(answers);
+            Map<TopicPartition, A> responses = new HashMap<>();
+            replies.forEach((partition, reply) -> responses.put(partition, reply.response()));
+            retries.succeed(responses);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -17,5 +17,5 @@ import java.util.function.Function;
  */
 public record PartitionLeaderRpc<Q, R, A>(
         MethodDescriptor<Q, R> method,
-        BiFunction<ClusterView, List<TopicPartition>, Q> request,
+        BiFunction<ClientMetadataSnapshot, List<TopicPartition>, Q> request,
         Function<R, List<ClientRpcSender.Reply<A>>> replies) {}

@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
 import io.lograft.client.core.produce.ProducedRecordCallback;
@@ -37,7 +37,7 @@ public final class ProducerPartitionWriter implements ProducerBatchSource {
     private boolean isStopped;
 
     final PartitionSender sender;
-    ClusterView seenView;
+    ClientMetadataSnapshot seenView;
     /** The first failure that blocks a named producer's later records; null if there was none. */
     Failure stoppedBy;
 
@@ -100,12 +100,12 @@ public final class ProducerPartitionWriter implements ProducerBatchSource {
 
     /** Rejects a named producer's record. If the application may resend it, all later records are rejected too. */
     private synchronized Failure refuse(Failure failure, long sequence) {
-        if (!NamedProducerFailures.blocksLaterRecords(failure.code())) {
+        if (!NamedProducerFailureTracker.blocksLaterRecords(failure.code())) {
             accumulator.skipOffered();
             return failure;
         }
         if (!isStopped) {
-            stop(NamedProducerFailures.explain(failure, partition, sequence));
+            stop(NamedProducerFailureTracker.explain(failure, partition, sequence));
         }
         return closedBy;
     }

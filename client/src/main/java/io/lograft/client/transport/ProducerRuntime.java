@@ -1,8 +1,8 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionSenderEffect;
 import io.lograft.client.core.produce.PartitionSenderEvent;
 import io.lograft.client.core.produce.ProducerBatch;
@@ -55,7 +55,7 @@ public final class ProducerRuntime {
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
     private final AtomicInteger writerCount = new AtomicInteger();
     private final AtomicBoolean isBufferFullScheduled = new AtomicBoolean();
-    private final Consumer<ClusterView> onView = this::onView;
+    private final Consumer<ClientMetadataSnapshot> onView = this::onView;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private final Map<Integer, ProduceStream> streams = new HashMap<>();
@@ -109,13 +109,13 @@ public final class ProducerRuntime {
         return memory;
     }
 
-    public ClusterView view() {
+    public ClientMetadataSnapshot view() {
         return metadata.view();
     }
 
     /** Returns the partition writers of a topic, or null while the topic is unknown. */
     public ProducerTopicWriters topic(String name) {
-        ClusterView.Topic known = metadata.view().topics().get(name);
+        ClientMetadataSnapshot.Topic known = metadata.view().topics().get(name);
         ProducerTopicWriters present = topics.get(name);
         if (known == null) {
             return null;
@@ -175,7 +175,7 @@ public final class ProducerRuntime {
         return writerCount.get();
     }
 
-    private ProducerTopicWriters grow(ClusterView.Topic topic, ProducerTopicWriters old, Failure left) {
+    private ProducerTopicWriters grow(ClientMetadataSnapshot.Topic topic, ProducerTopicWriters old, Failure left) {
         boolean isSame = old != null && old.isValidFor(topic.id());
         List<ProducerPartitionWriter> grown = new ArrayList<>(isSame ? old.all() : List.of());
         for (int i = grown.size(); i < topic.partitions().size(); i++) {
@@ -330,7 +330,7 @@ public final class ProducerRuntime {
         ended.complete(null);
     }
 
-    private void onView(ClusterView view) {
+    private void onView(ClientMetadataSnapshot view) {
         stepAll(PartitionSenderEvent.Wake.INSTANCE);
     }
 
@@ -427,7 +427,7 @@ public final class ProducerRuntime {
     private void step(ProducerPartitionWriter lane, PartitionSenderEvent event) {
         List<PartitionSenderEffect> effects = new ArrayList<>();
         long nowMs = ClientLoop.nowMs();
-        ClusterView view = metadata.view();
+        ClientMetadataSnapshot view = metadata.view();
         if (lane.seenView != view && !view.isEmpty()) {
             lane.seenView = view;
             lane.sender.on(leaderNow(lane, view), nowMs, effects);
@@ -442,8 +442,8 @@ public final class ProducerRuntime {
         }
     }
 
-    private PartitionSenderEvent leaderNow(ProducerPartitionWriter lane, ClusterView view) {
-        ClusterView.Topic topic = view.topics().get(lane.partition().topic());
+    private PartitionSenderEvent leaderNow(ProducerPartitionWriter lane, ClientMetadataSnapshot view) {
+        ClientMetadataSnapshot.Topic topic = view.topics().get(lane.partition().topic());
         if (topic == null || !topic.id().equals(lane.topicId()) || deletedInTransaction.contains(lane.topicId())) {
             Failure gone = new Failure(
                     ErrorCode.UNKNOWN_TOPIC, "topic " + lane.partition().topic() + " was deleted");
@@ -456,7 +456,8 @@ public final class ProducerRuntime {
             lingering.remove(lane);
             return new PartitionSenderEvent.TopicGone(gone);
         }
-        ClusterView.Partition now = topic.partitions().get(lane.partition().partition());
+        ClientMetadataSnapshot.Partition now =
+                topic.partitions().get(lane.partition().partition());
         return new PartitionSenderEvent.LeaderIs(now.leader(), now.leaderEpoch());
     }
 
@@ -477,7 +478,8 @@ public final class ProducerRuntime {
             return true;
         } else if (effect instanceof PartitionSenderEffect.Fail fail) {
             if (lane.stoppedBy == null
-                    && NamedProducerFailures.blocksLaterRecords(fail.failure().code())) {
+                    && NamedProducerFailureTracker.blocksLaterRecords(
+                            fail.failure().code())) {
                 lane.stoppedBy = fail.failure();
             }
             done(lane, fail.batch());

@@ -1,6 +1,6 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.record.Murmur2;
@@ -82,10 +82,10 @@ public final class ProducerTopicWriters {
     }
 
     /** Moves keyless records on to another partition, one with a leader if there is any. */
-    public ProducerPartitionWriter nextSticky(ClusterView view, String topic) {
+    public ProducerPartitionWriter nextSticky(ClientMetadataSnapshot view, String topic) {
         int count = writers.size();
         int next = (sticky + 1) % count;
-        ClusterView.Topic known = view.topics().get(topic);
+        ClientMetadataSnapshot.Topic known = view.topics().get(topic);
         for (int i = 0;
                 i < count && known != null && known.partitions().get(next).leader() < 0;
                 i++) {

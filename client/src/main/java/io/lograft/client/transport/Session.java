@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.DescribeTopicsRequest;
@@ -24,7 +24,7 @@ public final class Session implements AutoCloseable {
     private final ClientConnectionPool connections;
     private final ClientMetadataUpdater metadata;
     private final ClientRpcSender calls;
-    private final OffsetLookup offsets;
+    private final ListOffsetsClient offsets;
 
     private final AppendAtOffsetSender transfers;
     private final boolean isEncrypted;
@@ -40,7 +40,7 @@ public final class Session implements AutoCloseable {
         connections = new ClientConnectionPool(loop, bootstrap, security);
         metadata = new ClientMetadataUpdater(loop, connections);
         calls = new ClientRpcSender(loop, metadata, connections, connectTimeoutMs);
-        offsets = new OffsetLookup(calls, metadata);
+        offsets = new ListOffsetsClient(calls, metadata);
         transfers = new AppendAtOffsetSender(loop, metadata, connections);
     }
 
@@ -53,7 +53,7 @@ public final class Session implements AutoCloseable {
         connections = new ClientConnectionPool(shared.connections, headers);
         metadata = shared.metadata;
         calls = new ClientRpcSender(loop, metadata, connections, connectTimeoutMs);
-        offsets = new OffsetLookup(calls, metadata);
+        offsets = new ListOffsetsClient(calls, metadata);
         transfers = new AppendAtOffsetSender(loop, metadata, connections);
     }
 
@@ -73,7 +73,7 @@ public final class Session implements AutoCloseable {
         return calls;
     }
 
-    public OffsetLookup offsets() {
+    public ListOffsetsClient offsets() {
         return offsets;
     }
 
@@ -85,9 +85,9 @@ public final class Session implements AutoCloseable {
      * Waits for a topic like {@link ClientMetadataUpdater#await}. The metadata omits topics that the user may not see,
      * so this also requests it by name. An authorization error ends the wait with an empty view.
      */
-    public CompletableFuture<ClientRpcSender.Reply<ClusterView>> awaitTopic(
+    public CompletableFuture<ClientRpcSender.Reply<ClientMetadataSnapshot>> awaitTopic(
             String topic, long timeoutMs, long timeoutMsMax) {
-        CompletableFuture<ClientRpcSender.Reply<ClusterView>> known =
+        CompletableFuture<ClientRpcSender.Reply<ClientMetadataSnapshot>> known =
                 metadata.await(view -> view.topics().containsKey(topic), timeoutMs, timeoutMsMax);
         if (isEncrypted) {
             DescribeTopicsRequest request =
@@ -98,7 +98,7 @@ public final class Session implements AutoCloseable {
                     timeoutMs,
                     reply -> {
                         if (reply.failure() != null && reply.failure().code().isDenial()) {
-                            known.complete(new ClientRpcSender.Reply<>(ClusterView.EMPTY, reply.failure()));
+                            known.complete(new ClientRpcSender.Reply<>(ClientMetadataSnapshot.EMPTY, reply.failure()));
                         }
                     });
         }

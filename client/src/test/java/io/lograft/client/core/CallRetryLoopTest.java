@@ -21,7 +21,7 @@ class CallRetryLoopTest {
     private long nowMs;
 
     /** Drives a call whose attempts fail with these codes, and then succeed. */
-    private void drive(RetryRule rule, long timeoutMs, ErrorCode... failures) {
+    private void drive(ClientRetryPolicy rule, long timeoutMs, ErrorCode... failures) {
         ClientCallRouter<String> router = retries -> {
             startsMs.add(nowMs);
             timeoutsMs.add(retries.timeoutMs());
@@ -55,7 +55,7 @@ class CallRetryLoopTest {
 
     @Test
     void thePausesGrowUntilAnAttemptSucceeds() {
-        drive(RetryRule.ANY_BROKER, TIMEOUT_MS, ErrorCode.BUSY, ErrorCode.UNAVAILABLE, ErrorCode.BUSY);
+        drive(ClientRetryPolicy.ANY_BROKER, TIMEOUT_MS, ErrorCode.BUSY, ErrorCode.UNAVAILABLE, ErrorCode.BUSY);
 
         assertThat(startsMs).containsExactly(0L, 20L, 60L, 140L);
         assertThat(outcomes).containsExactly("yes after repeats");
@@ -64,7 +64,7 @@ class CallRetryLoopTest {
     @Test
     void attemptsGrowWhileNoneIsAnsweredInTime() {
         ErrorCode late = ErrorCode.REQUEST_TIMED_OUT;
-        drive(RetryRule.ANY_BROKER, TIMEOUT_MS, late, late, late, late, late);
+        drive(ClientRetryPolicy.ANY_BROKER, TIMEOUT_MS, late, late, late, late, late);
 
         assertThat(timeoutsMs).containsExactly(5_000L, 5_000L, 5_000L, 7_500L, 11_250L, 16_875L);
         assertThat(outcomes).containsExactly("yes after repeats");
@@ -74,7 +74,7 @@ class CallRetryLoopTest {
     void attemptsStayShortAfterQuickFailures() {
         ErrorCode[] outage = new ErrorCode[40];
         Arrays.fill(outage, ErrorCode.UNAVAILABLE);
-        drive(RetryRule.OFFSETS, TIMEOUT_MS, outage);
+        drive(ClientRetryPolicy.OFFSETS, TIMEOUT_MS, outage);
 
         assertThat(nowMs).isGreaterThan(6_000);
         assertThat(timeoutsMs).containsOnly(3_000L);
@@ -82,7 +82,7 @@ class CallRetryLoopTest {
 
     @Test
     void noAttemptOrPauseReachesBeyondTheTime() {
-        drive(RetryRule.ANY_BROKER, 100, ErrorCode.BUSY, ErrorCode.BUSY, ErrorCode.UNAVAILABLE);
+        drive(ClientRetryPolicy.ANY_BROKER, 100, ErrorCode.BUSY, ErrorCode.BUSY, ErrorCode.UNAVAILABLE);
 
         assertThat(timeoutsMs).containsExactly(100L, 80L, 40L);
         assertThat(nowMs).isEqualTo(60);
@@ -102,7 +102,7 @@ class CallRetryLoopTest {
         "QUEUE_CHANGE, LEASE_LOST",
         "ONCE, BUSY"
     })
-    void theseAreNotRepeated(RetryRule rule, ErrorCode code) {
+    void theseAreNotRepeated(ClientRetryPolicy rule, ErrorCode code) {
         drive(rule, TIMEOUT_MS, code);
 
         assertThat(outcomes).containsExactly(code.name());
@@ -118,7 +118,7 @@ class CallRetryLoopTest {
         "OFFSETS_IF_PRESENT, NOT_LEADER",
         "QUEUE_CHANGE, UNKNOWN_TOPIC"
     })
-    void theseAreRepeated(RetryRule rule, ErrorCode code) {
+    void theseAreRepeated(ClientRetryPolicy rule, ErrorCode code) {
         drive(rule, TIMEOUT_MS, code);
 
         assertThat(outcomes).containsExactly("yes after repeats");
@@ -133,7 +133,7 @@ class CallRetryLoopTest {
         "QUEUE_CHANGE, 60000",
         "ONCE, 60000"
     })
-    void aChangeThatMustNotRunTwiceGetsAllTheTime(RetryRule rule, long attemptMs) {
+    void aChangeThatMustNotRunTwiceGetsAllTheTime(ClientRetryPolicy rule, long attemptMs) {
         drive(rule, TIMEOUT_MS);
 
         assertThat(timeoutsMs).containsExactly(attemptMs);

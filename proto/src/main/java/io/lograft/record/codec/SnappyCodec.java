@@ -29,7 +29,8 @@ public final class SnappyCodec implements Codec {
     private static final int PLAIN_BYTES_MAX = 64 << 20;
 
     private static final class Library {
-        static final Optional<String> FAILURE = NativeLibrary.load("snappy", () -> Snappy.maxCompressedLength(0));
+        static final Optional<String> FAILURE =
+                NativeCodecLibraryLoader.load("snappy", () -> Snappy.maxCompressedLength(0));
     }
 
     @Override

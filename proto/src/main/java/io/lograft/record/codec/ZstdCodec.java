@@ -27,7 +27,7 @@ public final class ZstdCodec implements Codec {
 
     private static final class Library {
         // Loading alone: the first call of a function links all of them, which would add a tenth to a broker's start.
-        static final Optional<String> FAILURE = NativeLibrary.load("zstd", Native::load);
+        static final Optional<String> FAILURE = NativeCodecLibraryLoader.load("zstd", Native::load);
     }
 
     @Override

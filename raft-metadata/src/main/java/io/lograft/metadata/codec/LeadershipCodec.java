@@ -3,9 +3,9 @@ package io.lograft.metadata.codec;
 import static io.lograft.metadata.codec.MetadataFieldCodec.brokerRef;
 import static io.lograft.metadata.codec.MetadataFieldCodec.topicId;
 
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredElection;
@@ -66,17 +66,17 @@ final class LeadershipCodec {
         return new PartitionId(topicId(stored.getTopicId()), stored.getPartition());
     }
 
-    private static StoredElection election(ElectionKind election) {
+    private static StoredElection election(PartitionElectionKind election) {
         return switch (election) {
             case PREFERRED -> StoredElection.STORED_ELECTION_PREFERRED;
             case UNCLEAN -> StoredElection.STORED_ELECTION_UNCLEAN;
         };
     }
 
-    private static ElectionKind election(StoredElection stored) {
+    private static PartitionElectionKind election(StoredElection stored) {
         return switch (stored) {
-            case STORED_ELECTION_PREFERRED -> ElectionKind.PREFERRED;
-            case STORED_ELECTION_UNCLEAN -> ElectionKind.UNCLEAN;
+            case STORED_ELECTION_PREFERRED -> PartitionElectionKind.PREFERRED;
+            case STORED_ELECTION_UNCLEAN -> PartitionElectionKind.UNCLEAN;
             case STORED_ELECTION_UNSPECIFIED, UNRECOGNIZED ->
                 throw new UnknownMetadataException("election " + stored + " is not known to this version");
         };

@@ -73,14 +73,14 @@ public final class MetadataCommandCodec {
                 stored.setReportDirectories(LogDirectoryCommandCodec.toProto(report));
             case MetadataCommand.AssignDirectories assign ->
                 stored.setAssignDirectories(LogDirectoryCommandCodec.toProto(assign));
-            case MetadataCommand.CreateTopic create -> stored.setCreateTopic(TopicCodec.toProto(create));
+            case MetadataCommand.CreateTopic create -> stored.setCreateTopic(TopicCreationCodec.toProto(create));
             case MetadataCommand.DeleteTopic delete ->
                 stored.getDeleteTopicBuilder()
                         .setName(delete.name())
                         .setTopicId(delete.id().map(MetadataFieldCodec::bytes).orElse(ByteString.EMPTY));
-            case MetadataCommand.AddPartitions add -> stored.setAddPartitions(TopicCodec.toProto(add));
-            case MetadataCommand.PlaceTopic place -> stored.setPlaceTopic(TopicCodec.toProto(place));
-            case MetadataCommand.PlacePartitions place -> stored.setPlacePartitions(TopicCodec.toProto(place));
+            case MetadataCommand.AddPartitions add -> stored.setAddPartitions(TopicCreationCodec.toProto(add));
+            case MetadataCommand.PlaceTopic place -> stored.setPlaceTopic(TopicCreationCodec.toProto(place));
+            case MetadataCommand.PlacePartitions place -> stored.setPlacePartitions(TopicCreationCodec.toProto(place));
             case MetadataCommand.ChangeTopics several ->
                 stored.getChangeTopicsBuilder()
                         .addAllChanges(several.changes().stream()
@@ -94,14 +94,16 @@ public final class MetadataCommandCodec {
                         .setValidateOnly(alter.validateOnly());
             case MetadataCommand.AlterAccess alter ->
                 stored.setAlterAccess(AccessItems.change(alter.put(), alter.remove()));
-            case MetadataCommand.AlterMirror alter -> stored.setAlterMirror(MirrorCodec.toProto(alter.change()));
-            case MetadataCommand.AlterSettings alter -> stored.setAlterSettings(SettingsCodec.toProto(alter));
-            case MetadataCommand.CommitRemoteLog commit -> stored.setCommitRemoteLog(RemoteLogCodec.toProto(commit));
-            case MetadataCommand.ConfirmTail confirm -> stored.setConfirmTail(RemoteLogCodec.toProto(confirm));
+            case MetadataCommand.AlterMirror alter ->
+                stored.setAlterMirror(MirrorMetadataCodec.toProto(alter.change()));
+            case MetadataCommand.AlterSettings alter -> stored.setAlterSettings(DynamicSettingsCodec.toProto(alter));
+            case MetadataCommand.CommitRemoteLog commit ->
+                stored.setCommitRemoteLog(RemoteLogMetadataCodec.toProto(commit));
+            case MetadataCommand.ConfirmTail confirm -> stored.setConfirmTail(RemoteLogMetadataCodec.toProto(confirm));
             case MetadataCommand.AdvanceDeletedTopic advance ->
-                stored.setAdvanceDeletedTopic(RemoteLogCodec.toProto(advance));
+                stored.setAdvanceDeletedTopic(RemoteLogMetadataCodec.toProto(advance));
             case MetadataCommand.RestoreFromStorage restore ->
-                stored.setRestoreFromStorage(RestoreCodec.toProto(restore.step()));
+                stored.setRestoreFromStorage(RestoreCommandCodec.toProto(restore.step()));
             case MetadataCommand.AlterIsr alter ->
                 stored.getAlterIsrBuilder()
                         .addAllProposals(alter.proposals().stream()
@@ -117,7 +119,7 @@ public final class MetadataCommandCodec {
             case MetadataCommand.ReassignPartitions reassign ->
                 stored.setReassignPartitions(ReassignmentCodec.toProto(reassign));
             case MetadataCommand.JudgeBroker judge -> stored.setJudgeBroker(HealthVerdictCodec.toProto(judge));
-            case MetadataCommand.HealingCommand healing -> HealingCodec.write(healing, stored);
+            case MetadataCommand.HealingCommand healing -> HealingMetadataCodec.write(healing, stored);
             case MetadataCommand.ElectLeaders elect -> stored.setElectLeaders(LeadershipCodec.toProto(elect));
         }
         return stored.build();
@@ -170,14 +172,14 @@ public final class MetadataCommandCodec {
                 new MetadataCommand.DrainBroker(
                         brokerRef(stored.getDrainBroker().getBroker()),
                         stored.getDrainBroker().getOnlyIfSafe());
-            case CREATE_TOPIC -> TopicCodec.fromProto(stored.getCreateTopic());
+            case CREATE_TOPIC -> TopicCreationCodec.fromProto(stored.getCreateTopic());
             case DELETE_TOPIC ->
                 new MetadataCommand.DeleteTopic(
                         stored.getDeleteTopic().getName(),
                         optionalTopicId(stored.getDeleteTopic().getTopicId()));
-            case ADD_PARTITIONS -> TopicCodec.fromProto(stored.getAddPartitions());
-            case PLACE_TOPIC -> TopicCodec.fromProto(stored.getPlaceTopic());
-            case PLACE_PARTITIONS -> TopicCodec.fromProto(stored.getPlacePartitions());
+            case ADD_PARTITIONS -> TopicCreationCodec.fromProto(stored.getAddPartitions());
+            case PLACE_TOPIC -> TopicCreationCodec.fromProto(stored.getPlaceTopic());
+            case PLACE_PARTITIONS -> TopicCreationCodec.fromProto(stored.getPlacePartitions());
             case CHANGE_TOPICS ->
                 new MetadataCommand.ChangeTopics(stored.getChangeTopics().getChangesList().stream()
                         .map(MetadataCommandCodec::fromProto)
@@ -192,13 +194,14 @@ public final class MetadataCommandCodec {
                 new MetadataCommand.AlterAccess(
                         AccessItems.entries(stored.getAlterAccess().getPutList()),
                         AccessItems.entries(stored.getAlterAccess().getRemoveList()));
-            case ALTER_MIRROR -> new MetadataCommand.AlterMirror(MirrorCodec.fromProto(stored.getAlterMirror()));
-            case ALTER_SETTINGS -> SettingsCodec.fromProto(stored.getAlterSettings());
-            case COMMIT_REMOTE_LOG -> RemoteLogCodec.fromProto(stored.getCommitRemoteLog());
-            case CONFIRM_TAIL -> RemoteLogCodec.fromProto(stored.getConfirmTail());
-            case ADVANCE_DELETED_TOPIC -> RemoteLogCodec.fromProto(stored.getAdvanceDeletedTopic());
+            case ALTER_MIRROR ->
+                new MetadataCommand.AlterMirror(MirrorMetadataCodec.fromProto(stored.getAlterMirror()));
+            case ALTER_SETTINGS -> DynamicSettingsCodec.fromProto(stored.getAlterSettings());
+            case COMMIT_REMOTE_LOG -> RemoteLogMetadataCodec.fromProto(stored.getCommitRemoteLog());
+            case CONFIRM_TAIL -> RemoteLogMetadataCodec.fromProto(stored.getConfirmTail());
+            case ADVANCE_DELETED_TOPIC -> RemoteLogMetadataCodec.fromProto(stored.getAdvanceDeletedTopic());
             case RESTORE_FROM_STORAGE ->
-                new MetadataCommand.RestoreFromStorage(RestoreCodec.fromProto(stored.getRestoreFromStorage()));
+                new MetadataCommand.RestoreFromStorage(RestoreCommandCodec.fromProto(stored.getRestoreFromStorage()));
             case ALTER_ISR ->
                 new MetadataCommand.AlterIsr(stored.getAlterIsr().getProposalsList().stream()
                         .map(MetadataCommandCodec::proposal)
@@ -215,12 +218,12 @@ public final class MetadataCommandCodec {
             case ELECT_LEADERS -> LeadershipCodec.fromProto(stored.getElectLeaders());
             case REPORT_DIRECTORIES -> LogDirectoryCommandCodec.fromProto(stored.getReportDirectories());
             case ASSIGN_DIRECTORIES -> LogDirectoryCommandCodec.fromProto(stored.getAssignDirectories());
-            case MOVE_REPLICAS -> HealingCodec.fromProto(stored.getMoveReplicas());
-            case OBSERVE_BROKER -> HealingCodec.fromProto(stored.getObserveBroker());
-            case SET_STAND_IN -> HealingCodec.fromProto(stored.getSetStandIn());
-            case SET_MAINTENANCE -> HealingCodec.fromProto(stored.getSetMaintenance());
+            case MOVE_REPLICAS -> HealingMetadataCodec.fromProto(stored.getMoveReplicas());
+            case OBSERVE_BROKER -> HealingMetadataCodec.fromProto(stored.getObserveBroker());
+            case SET_STAND_IN -> HealingMetadataCodec.fromProto(stored.getSetStandIn());
+            case SET_MAINTENANCE -> HealingMetadataCodec.fromProto(stored.getSetMaintenance());
             case JUDGE_BROKER -> HealthVerdictCodec.fromProto(stored.getJudgeBroker());
-            case RETIRE_BROKER -> HealingCodec.fromProto(stored.getRetireBroker());
+            case RETIRE_BROKER -> HealingMetadataCodec.fromProto(stored.getRetireBroker());
             case COMMAND_NOT_SET -> throw new UnknownMetadataException("a command that names nothing");
         };
     }

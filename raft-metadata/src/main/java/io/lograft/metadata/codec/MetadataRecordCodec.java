@@ -50,15 +50,16 @@ public final class MetadataRecordCodec {
             case MetadataRecord.BrokerRecord broker -> stored.setBroker(broker(broker));
             case MetadataRecord.RemoveBrokerRecord removed ->
                 stored.getRemoveBrokerBuilder().setBrokerId(removed.id().value());
-            case MetadataRecord.SettingsRecord settings -> stored.setSettings(SettingsCodec.toProto(settings));
+            case MetadataRecord.SettingsRecord settings -> stored.setSettings(DynamicSettingsCodec.toProto(settings));
             case MetadataRecord.RemoveSettingsRecord removed ->
-                stored.setRemoveSettings(SettingsCodec.toProto(removed));
+                stored.setRemoveSettings(DynamicSettingsCodec.toProto(removed));
             case MetadataRecord.AccessRecord access -> stored.setAccess(AccessItems.item(access.entry()));
             case MetadataRecord.RemoveAccessRecord removed -> stored.setRemoveAccess(AccessItems.item(removed.entry()));
-            case MetadataRecord.MirroringRecord mirroring -> MirrorCodec.write(mirroring, stored);
-            case MetadataRecord.RemoteLogRecord log -> stored.setRemoteLog(RemoteLogCodec.toProto(log));
-            case MetadataRecord.DeletedTopicRecord deleted -> stored.setDeletedTopic(RemoteLogCodec.toProto(deleted));
-            case MetadataRecord.OriginRecord origin -> stored.setOrigin(RestoreCodec.toProto(origin));
+            case MetadataRecord.MirroringRecord mirroring -> MirrorMetadataCodec.write(mirroring, stored);
+            case MetadataRecord.RemoteLogRecord log -> stored.setRemoteLog(RemoteLogMetadataCodec.toProto(log));
+            case MetadataRecord.DeletedTopicRecord deleted ->
+                stored.setDeletedTopic(RemoteLogMetadataCodec.toProto(deleted));
+            case MetadataRecord.OriginRecord origin -> stored.setOrigin(RestoreCommandCodec.toProto(origin));
             case MetadataRecord.RemoveDeletedTopicRecord removed ->
                 stored.getRemoveDeletedTopicBuilder()
                         .setTopicId(MetadataFieldCodec.bytes(removed.id()))
@@ -103,9 +104,9 @@ public final class MetadataRecordCodec {
                 new MetadataRecord.RemoveTopicRecord(
                         topicId(stored.getRemoveTopic().getTopicId()),
                         stored.getRemoveTopic().getPartitionCount());
-            case REMOTE_LOG -> RemoteLogCodec.fromProto(stored.getRemoteLog());
-            case DELETED_TOPIC -> RemoteLogCodec.fromProto(stored.getDeletedTopic());
-            case ORIGIN -> RestoreCodec.fromProto(stored.getOrigin());
+            case REMOTE_LOG -> RemoteLogMetadataCodec.fromProto(stored.getRemoteLog());
+            case DELETED_TOPIC -> RemoteLogMetadataCodec.fromProto(stored.getDeletedTopic());
+            case ORIGIN -> RestoreCommandCodec.fromProto(stored.getOrigin());
             case REMOVE_DELETED_TOPIC ->
                 new MetadataRecord.RemoveDeletedTopicRecord(
                         topicId(stored.getRemoveDeletedTopic().getTopicId()),
@@ -113,16 +114,16 @@ public final class MetadataRecordCodec {
             case REMOVE_BROKER ->
                 new MetadataRecord.RemoveBrokerRecord(
                         new BrokerId(stored.getRemoveBroker().getBrokerId()));
-            case SETTINGS -> SettingsCodec.fromProto(stored.getSettings());
-            case REMOVE_SETTINGS -> SettingsCodec.fromProto(stored.getRemoveSettings());
+            case SETTINGS -> DynamicSettingsCodec.fromProto(stored.getSettings());
+            case REMOVE_SETTINGS -> DynamicSettingsCodec.fromProto(stored.getRemoveSettings());
             case ACCESS -> new MetadataRecord.AccessRecord(AccessItems.entry(stored.getAccess()));
             case REMOVE_ACCESS -> new MetadataRecord.RemoveAccessRecord(AccessItems.entry(stored.getRemoveAccess()));
-            case MIRROR -> new MetadataRecord.MirrorRecord(MirrorCodec.mirror(stored.getMirror()));
+            case MIRROR -> new MetadataRecord.MirrorRecord(MirrorMetadataCodec.mirror(stored.getMirror()));
             case MIRROR_PROGRESS ->
-                new MetadataRecord.MirrorProgressRecord(MirrorCodec.progress(stored.getMirrorProgress()));
+                new MetadataRecord.MirrorProgressRecord(MirrorMetadataCodec.progress(stored.getMirrorProgress()));
             case REMOVE_MIRROR ->
                 new MetadataRecord.RemoveMirrorRecord(stored.getRemoveMirror().getName());
-            case TOPIC_LINK -> new MetadataRecord.LinkRecord(MirrorCodec.link(stored.getTopicLink()));
+            case TOPIC_LINK -> new MetadataRecord.LinkRecord(MirrorMetadataCodec.link(stored.getTopicLink()));
             case REMOVE_TOPIC_LINK ->
                 new MetadataRecord.RemoveLinkRecord(
                         topicId(stored.getRemoveTopicLink().getTopicId()));
@@ -151,7 +152,7 @@ public final class MetadataRecordCodec {
                         .toList());
         // Earlier builds refuse a field that they do not know, even an empty one.
         if (!broker.healing().equals(HealingState.NONE)) {
-            stored.setHealing(HealingCodec.toProto(broker.healing()));
+            stored.setHealing(HealingMetadataCodec.toProto(broker.healing()));
         }
         return stored.build();
     }
@@ -174,7 +175,7 @@ public final class MetadataRecordCodec {
                 stored.getKafkaAddressesList().stream()
                         .map(MetadataFieldCodec::address)
                         .toList(),
-                HealingCodec.fromProto(stored.getHealing()));
+                HealingMetadataCodec.fromProto(stored.getHealing()));
     }
 
     private static StoredRecord.OfflineDirectory offline(BrokerDirectories.Offline directory) {
@@ -199,9 +200,9 @@ public final class MetadataRecordCodec {
                 .addAllConfigs(MetadataFieldCodec.configs(topic.configs()))
                 .setInternal(topic.internal())
                 .setWantedReplicaCount(topic.growth().wantedReplicaCount())
-                .addAllAdditions(TopicCodec.additions(topic.growth()))
+                .addAllAdditions(TopicCreationCodec.additions(topic.growth()))
                 .setRestoredEpoch(topic.restoredEpoch())
-                .addAllOffsetGaps(TopicCodec.offsetGaps(topic.growth().offsetGaps()))
+                .addAllOffsetGaps(TopicCreationCodec.offsetGaps(topic.growth().offsetGaps()))
                 .addAllRenamedEpochs(topic.growth().renamedEpochs())
                 .setRestoredMs(topic.restoredMs())
                 .build();
@@ -215,7 +216,7 @@ public final class MetadataRecordCodec {
                 MetadataFieldCodec.flushMode(stored.getFlushMode()),
                 MetadataFieldCodec.configs(stored.getConfigsList()),
                 stored.getInternal(),
-                TopicCodec.growth(stored),
+                TopicCreationCodec.growth(stored),
                 stored.getRestoredEpoch(),
                 stored.getRestoredMs());
     }

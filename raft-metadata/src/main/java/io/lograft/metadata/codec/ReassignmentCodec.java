@@ -45,7 +45,7 @@ final class ReassignmentCodec {
                 .addAllTarget(MetadataFieldCodec.idNumbers(reassignment.target()))
                 .addAllAdded(MetadataFieldCodec.idNumbers(reassignment.added()))
                 .setThrottleBytesPerSecond(reassignment.throttleBytesPerSecond())
-                .setReason(HealingCodec.toProto(reassignment.reason()))
+                .setReason(HealingMetadataCodec.toProto(reassignment.reason()))
                 .build();
     }
 
@@ -55,6 +55,6 @@ final class ReassignmentCodec {
                 MetadataFieldCodec.brokerIds(stored.getTargetList()),
                 MetadataFieldCodec.brokerIds(stored.getAddedList()),
                 stored.getThrottleBytesPerSecond(),
-                HealingCodec.fromProto(stored.getReason()));
+                HealingMetadataCodec.fromProto(stored.getReason()));
     }
 }

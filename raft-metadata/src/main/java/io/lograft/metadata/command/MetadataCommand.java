@@ -444,7 +444,7 @@ public sealed interface MetadataCommand {
     }
 
     /** An operator's request for elections; each partition is decided by itself, in the order of the list. */
-    record ElectLeaders(List<PartitionId> partitions, ElectionKind election) implements MetadataCommand {
+    record ElectLeaders(List<PartitionId> partitions, PartitionElectionKind election) implements MetadataCommand {
         public ElectLeaders {
             partitions = List.copyOf(partitions);
         }

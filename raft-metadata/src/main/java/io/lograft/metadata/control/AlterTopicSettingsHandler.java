@@ -7,7 +7,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
@@ -115,9 +115,11 @@ final class AlterTopicSettingsHandler {
                 return invalid("topic setting " + key + " cannot be both set and removed");
             }
         }
-        String remote = RemoteSettingTable.REMOTE_STORAGE.topicKey();
+        String remote = RemoteStorageSettingTable.REMOTE_STORAGE.topicKey();
         if (topic.internal()
-                && RemoteSettingTable.REMOTE_STORAGE.ofTopic(command.set()).orElse(false)) {
+                && RemoteStorageSettingTable.REMOTE_STORAGE
+                        .ofTopic(command.set())
+                        .orElse(false)) {
             return invalid("topic setting " + remote + " does not apply to the internal topic '" + topic.name() + "'");
         }
         // Without its compaction the topic of consumer groups would forget committed offsets by their age.

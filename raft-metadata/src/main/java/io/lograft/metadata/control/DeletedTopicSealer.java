@@ -10,7 +10,7 @@ import io.lograft.metadata.command.MetadataRecord.RemoveTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -30,7 +30,9 @@ final class DeletedTopicSealer {
     /** Returns the records that seal a deleted topic if it uses remote storage, and otherwise remove it. */
     static List<MetadataRecord> sealOrRemove(ClusterImage image, TopicImage topic) {
         boolean isKept = image.supports(Feature.SEALED_TOPICS)
-                && RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false);
+                && RemoteStorageSettingTable.REMOTE_STORAGE
+                        .ofTopic(topic.configs())
+                        .orElse(false);
         return isKept ? renamed(topic, SealedNames.of(topic.name(), topic.id())) : List.of(removal(topic));
     }
 

@@ -1,8 +1,8 @@
 package io.lograft.metadata.control;
 
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -37,7 +37,7 @@ final class LeaderElectionHandler {
     }
 
     private MetadataCommandReply decide(
-            PartitionId id, TopicImage topic, PartitionImage partition, ElectionKind election) {
+            PartitionId id, TopicImage topic, PartitionImage partition, PartitionElectionKind election) {
         String name = topic.name() + "-" + id.partition();
         return switch (election) {
             case PREFERRED -> preferred(id, name, topic, partition);

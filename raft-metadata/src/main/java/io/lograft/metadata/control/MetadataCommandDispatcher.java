@@ -60,7 +60,7 @@ public final class MetadataCommandDispatcher {
                 MirrorCommandHandler.checkNotMirrored(image, add.name())
                         .orElseGet(() -> TopicCommandHandler.addPartitions(image, add));
             case MetadataCommand.ChangeTopics several -> TopicCommandBatchHandler.decide(image, index, several);
-            case MetadataCommand.AddMissingReplicas add -> MissingReplicaPlanner.decide(image);
+            case MetadataCommand.AddMissingReplicas add -> ReplicationFactorTopUpPlanner.decide(image);
             case MetadataCommand.AlterTopic alter -> AlterTopicSettingsHandler.alter(image, alter);
             case MetadataCommand.AlterAccess alter -> AlterAccessHandler.decide(image, alter);
             case MetadataCommand.AlterMirror alter -> MirrorCommandHandler.decide(image, alter.change());
@@ -74,7 +74,7 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.ElectPreferredLeaders elect -> PreferredLeaderElector.decide(image, elect);
             case MetadataCommand.HandOverLeadership handOver -> LeadershipTransferHandler.decide(image, handOver);
             case MetadataCommand.ReassignPartitions reassign ->
-                MissingReplicaPlanner.cancelIfReplicasReduced(
+                ReplicationFactorTopUpPlanner.cancelIfReplicasReduced(
                         image, ReassignmentCommandHandler.decide(image, reassign));
             case MetadataCommand.ElectLeaders elect -> LeaderElectionHandler.decide(image, elect);
             case MetadataCommand.JudgeBroker judge -> HealthVerdictEnforcer.storeVerdicts(image, judge);

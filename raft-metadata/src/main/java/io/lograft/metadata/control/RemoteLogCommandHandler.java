@@ -10,7 +10,7 @@ import io.lograft.metadata.command.MetadataRecord.RemoveDeletedTopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -80,8 +80,8 @@ final class RemoteLogCommandHandler {
     }
 
     private static boolean uploads(TopicImage topic) {
-        return RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
-                && !RemoteSettingTable.REMOTE_COPY_DISABLED
+        return RemoteStorageSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
+                && !RemoteStorageSettingTable.REMOTE_COPY_DISABLED
                         .ofTopic(topic.configs())
                         .orElse(false);
     }
@@ -91,9 +91,10 @@ final class RemoteLogCommandHandler {
      * although there is no pointer yet.
      */
     static Optional<DeletedTopicRecord> markerOf(ClusterImage image, TopicImage topic) {
-        boolean mayHaveObjects =
-                RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
-                        || !image.remote().logs(topic.id()).isEmpty();
+        boolean mayHaveObjects = RemoteStorageSettingTable.REMOTE_STORAGE
+                        .ofTopic(topic.configs())
+                        .orElse(false)
+                || !image.remote().logs(topic.id()).isEmpty();
         return mayHaveObjects
                 ? Optional.of(new DeletedTopicRecord(
                         topic.toRecord(),

@@ -102,7 +102,7 @@ final class TopicCommandHandler {
                 command,
                 chosenReplicas.isPresent()
                         ? TopicGrowth.NONE
-                        : MissingReplicaPlanner.of(image, command, replicationFactor)));
+                        : ReplicationFactorTopUpPlanner.of(image, command, replicationFactor)));
         List<List<ReplicaAssignment>> placement = ManualAssignmentValidator.place(
                 image,
                 chosenReplicas.orElseGet(

@@ -37,7 +37,7 @@ public final class QuorumRestore {
         long timeMs = Files.getLastModifiedTime(config.dir()).toMillis();
         for (Path file : RaftLogRecovery.files(directory.raftDir())) {
             timeMs = Math.max(timeMs, Files.getLastModifiedTime(file).toMillis());
-            MetadataFileReader.readEntries(file.toString(), entry -> entries.put(entry.getIndex(), entry));
+            RaftLogAndStoreReader.readEntries(file.toString(), entry -> entries.put(entry.getIndex(), entry));
         }
         try (MetadataStore store = MetadataStore.open(directory.storeDir())) {
             ClusterImage image = MetadataStateMachine.load(store);

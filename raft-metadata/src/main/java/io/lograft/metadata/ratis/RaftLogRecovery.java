@@ -38,7 +38,7 @@ final class RaftLogRecovery {
     /** Cuts off an entry that was being written when the power went. */
     static void cutTornEntry(Path raftDir) throws IOException {
         for (Path file : files(raftDir)) {
-            if (MetadataFileReader.isOpen(file.toString()) && damageOf(file).isPresent()) {
+            if (RaftLogAndStoreReader.isOpen(file.toString()) && damageOf(file).isPresent()) {
                 cutTornEntryOf(file);
             }
         }
@@ -47,7 +47,7 @@ final class RaftLogRecovery {
     private static void cutTornEntryOf(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int end = HEADER_BYTES;
-        long lastIndex = MetadataFileReader.firstIndex(file.toString()) - 1;
+        long lastIndex = RaftLogAndStoreReader.firstIndex(file.toString()) - 1;
         for (Entry entry = entryAt(bytes, end); entry != null; entry = entryAt(bytes, end)) {
             end = entry.end();
             lastIndex = entry.index();
@@ -137,7 +137,7 @@ final class RaftLogRecovery {
 
     private static Optional<IOException> damageOf(Path file) {
         try {
-            MetadataFileReader.readRaftLog(file.toString(), entry -> {});
+            RaftLogAndStoreReader.readRaftLog(file.toString(), entry -> {});
             return Optional.empty();
         } catch (IOException damage) {
             return Optional.of(damage);
@@ -150,7 +150,7 @@ final class RaftLogRecovery {
         }
         try (Stream<Path> found = Files.find(raftDir, 3, (path, attributes) -> attributes.isRegularFile())) {
             return found.filter(path ->
-                            path.getParent().endsWith("current") && MetadataFileReader.isRaftLog(path.toString()))
+                            path.getParent().endsWith("current") && RaftLogAndStoreReader.isRaftLog(path.toString()))
                     .sorted()
                     .toList();
         }

@@ -133,8 +133,8 @@ final class RaftSnapshotStorage implements StateMachineStorage {
     long firstLogIndex() throws IOException {
         try (Stream<Path> files = Files.list(raft.getCurrentDir().toPath())) {
             return files.map(Path::toString)
-                    .filter(MetadataFileReader::isRaftLog)
-                    .mapToLong(MetadataFileReader::firstIndex)
+                    .filter(RaftLogAndStoreReader::isRaftLog)
+                    .mapToLong(RaftLogAndStoreReader::firstIndex)
                     .min()
                     .orElse(0);
         }

@@ -64,9 +64,9 @@ public final class SettingTable {
             case POLICIES -> TopicPolicySettingTable.ROWS;
             case STORAGE -> StorageSettingTable.ROWS;
             case RETENTION -> RetentionSettingTable.ROWS;
-            case REMOTE -> RemoteSettingTable.ROWS;
-            case RECORDS -> RecordSettingTable.ROWS;
-            case SCHEMAS -> SchemaSettingTable.ROWS;
+            case REMOTE -> RemoteStorageSettingTable.ROWS;
+            case RECORDS -> ProducedRecordSettingTable.ROWS;
+            case SCHEMAS -> SchemaValidationSettingTable.ROWS;
             case REPLICATION -> ReplicationSettingTable.ROWS;
             case HEALTH -> HealthSettingTable.ROWS;
             case BALANCE -> BalanceSettingTable.ROWS;

@@ -17,7 +17,6 @@ import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.HandOverRequest;
@@ -32,6 +31,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Reassignment;
@@ -288,7 +288,7 @@ final class CodecGoldenTest {
                 new MetadataCommand.AllocateProducerIds(REF, 1000),
                 new MetadataCommand.ElectPreferredLeaders(10),
                 new MetadataCommand.HandOverLeadership(List.of(new HandOverRequest(PARTITION, REF, 4))),
-                new MetadataCommand.ElectLeaders(List.of(PARTITION), ElectionKind.UNCLEAN),
+                new MetadataCommand.ElectLeaders(List.of(PARTITION), PartitionElectionKind.UNCLEAN),
                 new MetadataCommand.ReassignPartitions(
                         List.of(new PartitionTarget(PARTITION, List.of(new BrokerId(0), new BrokerId(4)))),
                         5_000,

@@ -3,11 +3,11 @@ package io.lograft.metadata.control;
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.LostReplica.Cause;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -27,7 +27,7 @@ final class LeaderElectionHandlerTest {
         world.start(1);
         world.propose(world.proposal(id, 1, 2, 3));
         assertThat(partition().leader()).isEqualTo(2);
-        assertThat(elect(ElectionKind.PREFERRED).isOk()).isTrue();
+        assertThat(elect(PartitionElectionKind.PREFERRED).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(1);
         assertThat(partition().leaderEpoch()).isEqualTo(2);
         assertThat(partition().isUnclean()).isFalse();
@@ -35,26 +35,26 @@ final class LeaderElectionHandlerTest {
 
     @Test
     void thePreferredElectionSaysWhyItIsRefused() {
-        MetadataCommandReply notNeeded = elect(ElectionKind.PREFERRED);
+        MetadataCommandReply notNeeded = elect(PartitionElectionKind.PREFERRED);
         assertThat(notNeeded.error()).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED);
         world.fence(1);
-        MetadataCommandReply fenced = elect(ElectionKind.PREFERRED);
+        MetadataCommandReply fenced = elect(PartitionElectionKind.PREFERRED);
         assertThat(fenced.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);
         assertThat(fenced.message()).contains("orders-0", "broker 1", "ISR [2, 3]");
         world.fence(2, 3);
-        MetadataCommandReply offline = elect(ElectionKind.PREFERRED);
+        MetadataCommandReply offline = elect(PartitionElectionKind.PREFERRED);
         assertThat(offline.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);
         assertThat(offline.message()).contains("no leader");
     }
 
     @Test
     void anUncleanElectionIsRefusedWhereSomebodyLeadsOrNobodyLives() {
-        MetadataCommandReply led = elect(ElectionKind.UNCLEAN);
+        MetadataCommandReply led = elect(PartitionElectionKind.UNCLEAN);
         assertThat(led.error()).isEqualTo(ErrorCode.ELECTION_NOT_NEEDED);
         assertThat(led.message()).contains("orders-0", "broker 1");
         world.fence(1, 2, 3);
         PartitionImage before = partition();
-        MetadataCommandReply nobody = elect(ElectionKind.UNCLEAN);
+        MetadataCommandReply nobody = elect(PartitionElectionKind.UNCLEAN);
         assertThat(nobody.error()).isEqualTo(ErrorCode.NO_ELIGIBLE_LEADER);
         assertThat(partition()).isEqualTo(before);
     }
@@ -65,7 +65,7 @@ final class LeaderElectionHandlerTest {
         world.propose(world.proposal(id, 1, 3));
         world.fence(1, 3);
         assertThat(partition().hasLeader()).isFalse();
-        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(PartitionElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(2);
         assertThat(partition().isr()).isEqualTo(ids(2));
         assertThat(partition().eligible()).isEmpty();
@@ -80,7 +80,7 @@ final class LeaderElectionHandlerTest {
         world.start(2, lost(1, 400));
         world.start(3, lost(1, 500));
         assertThat(partition().hasLeader()).isFalse();
-        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(PartitionElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(3);
         assertThat(partition().lostMembers()).isEmpty();
     }
@@ -91,7 +91,7 @@ final class LeaderElectionHandlerTest {
         world.start(1, lost(0, 900));
         world.start(2, lost(-1, 901));
         world.start(3, lost(-1, 0));
-        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(PartitionElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(2);
     }
 
@@ -102,7 +102,7 @@ final class LeaderElectionHandlerTest {
         world.start(3, lost(1, 500));
         world.fence(3);
         world.start(2, lost(0, 100));
-        assertThat(elect(ElectionKind.UNCLEAN).isOk()).isTrue();
+        assertThat(elect(PartitionElectionKind.UNCLEAN).isOk()).isTrue();
         assertThat(partition().leader()).isEqualTo(1);
     }
 
@@ -111,7 +111,7 @@ final class LeaderElectionHandlerTest {
         world.propose(world.proposal(id, 1));
         world.propose(world.proposal(id, 1, 3));
         world.fence(1, 3);
-        elect(ElectionKind.UNCLEAN);
+        elect(PartitionElectionKind.UNCLEAN);
         world.start(1);
         assertThat(partition().leader()).isEqualTo(2);
         assertThat(partition().isr()).isEqualTo(ids(2));
@@ -132,7 +132,8 @@ final class LeaderElectionHandlerTest {
         world.start(other, new LostReplica(os, Cause.UNFLUSHED_TAIL, 0, 100));
         assertThat(world.partition(os).hasLeader()).isFalse();
         assertThat(world.partition(os).isr()).isEqualTo(ids(leader));
-        MetadataCommandReply reply = world.submit(new MetadataCommand.ElectLeaders(List.of(os), ElectionKind.UNCLEAN));
+        MetadataCommandReply reply =
+                world.submit(new MetadataCommand.ElectLeaders(List.of(os), PartitionElectionKind.UNCLEAN));
         assertThat(parts(reply).get(0).isOk()).isTrue();
         assertThat(world.partition(os).leader()).isEqualTo(other);
     }
@@ -141,7 +142,7 @@ final class LeaderElectionHandlerTest {
     void eachPartitionOfTheCommandHasItsOwnReply() {
         MetadataCommandReply reply = world.submit(new MetadataCommand.ElectLeaders(
                 List.of(id, new PartitionId(new TopicId(9, 9), 0), new PartitionId(id.topic(), 5)),
-                ElectionKind.PREFERRED));
+                PartitionElectionKind.PREFERRED));
         assertThat(parts(reply))
                 .extracting(MetadataCommandReply::error)
                 .containsExactly(ErrorCode.ELECTION_NOT_NEEDED, ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION);
@@ -151,7 +152,7 @@ final class LeaderElectionHandlerTest {
         return new LostReplica(id, Cause.DISK, lastEpoch, logEnd);
     }
 
-    private MetadataCommandReply elect(ElectionKind election) {
+    private MetadataCommandReply elect(PartitionElectionKind election) {
         return parts(world.submit(new MetadataCommand.ElectLeaders(List.of(id), election)))
                 .get(0);
     }

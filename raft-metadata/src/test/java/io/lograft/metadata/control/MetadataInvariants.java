@@ -3,10 +3,10 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.BrokerImage;
@@ -213,7 +213,8 @@ public final class MetadataInvariants {
     }
 
     private static boolean isOperatorsChoice(MetadataCommand command) {
-        return command instanceof MetadataCommand.ElectLeaders elect && elect.election() == ElectionKind.UNCLEAN;
+        return command instanceof MetadataCommand.ElectLeaders elect
+                && elect.election() == PartitionElectionKind.UNCLEAN;
     }
 
     /** The one exception but for an operator: every member lost no more than a tail that was never promised on disk. */

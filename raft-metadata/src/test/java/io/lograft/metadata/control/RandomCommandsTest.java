@@ -13,7 +13,6 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.HealthVerdict;
@@ -23,6 +22,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.SettingsOwner;
@@ -325,7 +325,8 @@ final class RandomCommandsTest {
     }
 
     private static MetadataCommand elect(Random random, ClusterImage image) {
-        ElectionKind election = random.nextInt(3) == 0 ? ElectionKind.UNCLEAN : ElectionKind.PREFERRED;
+        PartitionElectionKind election =
+                random.nextInt(3) == 0 ? PartitionElectionKind.UNCLEAN : PartitionElectionKind.PREFERRED;
         List<PartitionId> partitions = new ArrayList<>();
         for (int count = random.nextInt(3); count >= 0; count--) {
             proposal(random, image).map(IsrProposal::partition).ifPresent(partitions::add);

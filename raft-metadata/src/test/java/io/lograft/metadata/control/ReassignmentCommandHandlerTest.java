@@ -3,7 +3,6 @@ package io.lograft.metadata.control;
 import static io.lograft.metadata.control.MetadataWorld.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
@@ -13,6 +12,7 @@ import io.lograft.metadata.command.MetadataCommand.ElectLeaders;
 import io.lograft.metadata.command.MetadataCommand.HandOverLeadership;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.SettingsOwner;
@@ -180,7 +180,7 @@ final class ReassignmentCommandHandlerTest {
         int second = first % 3 + 1;
         reassign(second);
         world.fence(first);
-        world.submit(new ElectLeaders(List.of(id), ElectionKind.UNCLEAN));
+        world.submit(new ElectLeaders(List.of(id), PartitionElectionKind.UNCLEAN));
         assertThat(partition().replicaIds()).isEqualTo(ids(second));
         assertThat(partition().reassignment()).isEmpty();
         assertThat(partition().isUnclean()).isTrue();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataImageRestorer;
@@ -101,7 +101,7 @@ class MetadataBackupTest {
                         image.broker(former).orElseThrow().ref(),
                         List.of(new LostReplica(single, LostReplica.Cause.DISK, -1, 0))));
         assertThat(image.hostedPartition(single).orElseThrow().hasLeader()).isFalse();
-        image = after(image, new MetadataCommand.ElectLeaders(List.of(single), ElectionKind.UNCLEAN));
+        image = after(image, new MetadataCommand.ElectLeaders(List.of(single), PartitionElectionKind.UNCLEAN));
 
         assertThat(image.hostedPartition(single).orElseThrow().replicaIds()).containsExactly(present.id());
         assertThat(image.hostedPartition(single).orElseThrow().isLedBy(present.id()))
@@ -132,7 +132,7 @@ class MetadataBackupTest {
         image = after(image, letIn);
         assertThat(MetadataImageRestorer.awaitsResume(image)).isTrue();
 
-        image = after(image, new MetadataCommand.ElectLeaders(both, ElectionKind.UNCLEAN));
+        image = after(image, new MetadataCommand.ElectLeaders(both, PartitionElectionKind.UNCLEAN));
         assertThat(image.offlineCount()).isZero();
         image = after(
                 image,

@@ -70,7 +70,7 @@ final class PowerCutTest {
 
     private static List<Long> indexes(Path file) throws IOException {
         List<Long> indexes = new ArrayList<>();
-        MetadataFileReader.readRaftLog(file.toString(), entry -> indexes.add(entry.index()));
+        RaftLogAndStoreReader.readRaftLog(file.toString(), entry -> indexes.add(entry.index()));
         return indexes;
     }
 
@@ -153,10 +153,10 @@ final class PowerCutTest {
 
     private List<Path> logFiles(int voter) throws IOException {
         try (Stream<Path> files = Files.walk(dir.resolve("voter-" + voter + "/raft"))) {
-            return files.filter(file -> MetadataFileReader.isRaftLog(file.toString()))
+            return files.filter(file -> RaftLogAndStoreReader.isRaftLog(file.toString()))
                     .sorted((one, other) -> Long.compare(
-                            MetadataFileReader.firstIndex(one.toString()),
-                            MetadataFileReader.firstIndex(other.toString())))
+                            RaftLogAndStoreReader.firstIndex(one.toString()),
+                            RaftLogAndStoreReader.firstIndex(other.toString())))
                     .toList();
         }
     }
@@ -256,7 +256,7 @@ final class PowerCutTest {
 
     private long oldestIndex(int voter) {
         try {
-            return MetadataFileReader.firstIndex(logFiles(voter).getFirst().toString());
+            return RaftLogAndStoreReader.firstIndex(logFiles(voter).getFirst().toString());
         } catch (IOException | UncheckedIOException fileWentAway) {
             return -1;
         }

@@ -1,6 +1,6 @@
 package io.lograft.table.commit;
 
-import io.lograft.cli.table.IcebergExportJob.Adoption;
+import io.lograft.cli.table.IcebergExportParameters.Adoption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class TableCommitCore {
      */
     private Optional<Adoption> adoption;
 
-    private TablePosition stored;
+    private IcebergCommittedOffsets stored;
     private TableSourceTopicId origin;
     private final Map<Integer, TableSourceOffset> marks = new TreeMap<>();
     private final List<String> notes = new ArrayList<>();
@@ -52,7 +52,7 @@ public final class TableCommitCore {
     }
 
     /** Starts a round, and discards the previous one's state. The position must be freshly loaded from the table. */
-    public Start begin(TablePosition position, TableSourceTopicState topic) {
+    public Start begin(IcebergCommittedOffsets position, TableSourceTopicState topic) {
         stored = position;
         origin = topic.origin();
         marks.clear();
@@ -88,7 +88,7 @@ public final class TableCommitCore {
 
     private boolean adopt() {
         Optional<Adoption> way =
-                adoption.flatMap(asked -> asked == Adoption.AUTO ? inferredAdoption() : Optional.of(asked));
+                adoption.flatMap(requested -> requested == Adoption.AUTO ? inferredAdoption() : Optional.of(requested));
         if (way.equals(Optional.of(Adoption.OFFSETS))) {
             stored.marksIn(origin).ifPresentOrElse(marks::putAll, this::takeOffsetsOfCopy);
         }
@@ -181,11 +181,11 @@ public final class TableCommitCore {
      *
      * @param originNow fetched after the last record was read; empty if the topic has been deleted
      */
-    public Optional<TableCommit> end(Optional<TableSourceTopicId> originNow) {
-        TablePosition next = stored.movedTo(origin, marks);
+    public Optional<TableCommitOffsets> end(Optional<TableSourceTopicId> originNow) {
+        IcebergCommittedOffsets next = stored.movedTo(origin, marks);
         boolean mayBeForeign = !originNow.orElse(origin).equals(origin);
         return next.equals(stored) || mayBeForeign
                 ? Optional.empty()
-                : Optional.of(new TableCommit(stored, next, List.copyOf(notes)));
+                : Optional.of(new TableCommitOffsets(stored, next, List.copyOf(notes)));
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.table.decode;
 
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import java.time.OffsetDateTime;
 import org.apache.iceberg.util.DateTimeUtil;
 
@@ -19,9 +19,9 @@ public final class IcebergTimestamps {
     }
 
     /** The time that lies so many units after 1970. */
-    static OffsetDateTime instant(long count, long microsEach) throws DecodeException {
+    static OffsetDateTime instant(long count, long microsEach) throws PayloadDecodeException {
         if (!fits(count, microsEach)) {
-            throw new DecodeException("the timestamp " + count + " is out of range");
+            throw new PayloadDecodeException("the timestamp " + count + " is out of range");
         }
         return DateTimeUtil.timestamptzFromMicros(count * microsEach);
     }

@@ -1,9 +1,9 @@
 package io.lograft.table.decode;
 
-import io.lograft.broker.schema.SchemaFinder;
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.ParsedSchemaFetcher;
 import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.LograftException;
 import io.lograft.record.RecordHeader;
@@ -37,24 +37,24 @@ public final class TableValueDecoder {
     /** Each context of a registry has its own ids. */
     private record Key(String topic, String schemaId) {}
 
-    private final SchemaFinder registry;
+    private final ParsedSchemaFetcher registry;
     private final String topic;
     private final Optional<String> subject;
 
     /** Least recently used first. */
-    private final LinkedHashMap<Key, PayloadReader> readers = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Key, PayloadTableRowReader> readers = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Map<Key, String> unusable = new HashMap<>();
 
     /** For the values that name no schema. Null until this round has had one. */
-    private PayloadReader ofPlainValues;
+    private PayloadTableRowReader ofPlainValues;
 
     /**
      * Creates the decoder of one topic.
      *
      * @param subject its newest version decodes the values without a schema id
      */
-    public TableValueDecoder(SchemaFinder registry, String topic, Optional<String> subject) {
+    public TableValueDecoder(ParsedSchemaFetcher registry, String topic, Optional<String> subject) {
         this.registry = registry;
         this.topic = topic;
         this.subject = subject;
@@ -74,7 +74,7 @@ public final class TableValueDecoder {
         }
         String id = named.get().schemaId();
         Key key = new Key(SchemaEnvelope.topicOf(topic, headers), id);
-        PayloadReader reader = readers.get(key);
+        PayloadTableRowReader reader = readers.get(key);
         if (reader == null && !unusable.containsKey(key)) {
             reader = fetch(key, named.get());
         }
@@ -95,27 +95,27 @@ public final class TableValueDecoder {
         return read(ofPlainValues, new SchemaEnvelope(0, null, ByteBuffer.allocate(0), ByteBuffer.wrap(value)), null);
     }
 
-    private PayloadReader bySubject(String name) throws IOException {
-        return PayloadReader.of(registry.newest(name)
+    private PayloadTableRowReader bySubject(String name) throws IOException {
+        return PayloadTableRowReader.of(registry.newest(name)
                 .orElseThrow(
                         () -> new IOException("the registry has no subject '" + name + "', which --subject names")));
     }
 
     /** In a topic that has schemas, a value without one is an error. In any other it is just bytes. */
-    private PayloadReader withoutSubject() throws IOException {
+    private PayloadTableRowReader withoutSubject() throws IOException {
         String usual = KeyOrValue.VALUE.subject(topic);
         if (!hasSubject(usual)) {
             return envelope -> DecodedTableRow.of(BYTES, envelope.payload());
         }
         return envelope -> {
-            throw new DecodeException("it names no schema; --subject " + usual + " decodes such values");
+            throw new PayloadDecodeException("it names no schema; --subject " + usual + " decodes such values");
         };
     }
 
     private boolean hasSubject(String name) throws IOException {
         try {
             return registry.newest(name).isPresent();
-        } catch (DecodeException unusableSchema) {
+        } catch (PayloadDecodeException unusableSchema) {
             return true;
         } catch (IOException failed) {
             // Reading a topic without schemas needs no permission on the registry.
@@ -131,16 +131,16 @@ public final class TableValueDecoder {
      * Fetches a schema from the registry, and returns and caches a decoder for it. Returns null if the schema is
      * missing or unusable, with the reason in {@link #unusable}.
      */
-    private PayloadReader fetch(Key key, SchemaEnvelope envelope) throws IOException {
+    private PayloadTableRowReader fetch(Key key, SchemaEnvelope envelope) throws IOException {
         try {
-            PayloadReader reader = compiled(registry.byId(envelope, KeyOrValue.VALUE.subject(key.topic()))
-                    .orElseThrow(() -> new DecodeException("the registry has no schema " + key.schemaId())));
+            PayloadTableRowReader reader = compiled(registry.byId(envelope, KeyOrValue.VALUE.subject(key.topic()))
+                    .orElseThrow(() -> new PayloadDecodeException("the registry has no schema " + key.schemaId())));
             readers.put(key, reader);
             if (readers.size() > READERS_MAX) {
                 readers.pollFirstEntry();
             }
             return reader;
-        } catch (DecodeException missing) {
+        } catch (PayloadDecodeException missing) {
             if (unusable.size() == UNUSABLE_MAX) {
                 unusable.clear();
             }
@@ -149,20 +149,21 @@ public final class TableValueDecoder {
         }
     }
 
-    private static PayloadReader compiled(ParsedSchema schema) throws DecodeException {
+    private static PayloadTableRowReader compiled(ParsedSchema schema) throws PayloadDecodeException {
         try {
-            return PayloadReader.of(schema);
+            return PayloadTableRowReader.of(schema);
         } catch (RuntimeException odd) {
-            throw new DecodeException("its schema cannot be mapped to columns: " + DecodeException.detail(odd));
+            throw new PayloadDecodeException(
+                    "its schema cannot be mapped to columns: " + PayloadDecodeException.detail(odd));
         }
     }
 
-    private static Outcome read(PayloadReader reader, SchemaEnvelope envelope, String schemaId) {
+    private static Outcome read(PayloadTableRowReader reader, SchemaEnvelope envelope, String schemaId) {
         try {
             return new Decodable(schemaId, reader.read(envelope));
         } catch (IOException | RuntimeException misfit) {
             // The libraries report bad values with unchecked exceptions of many kinds.
-            return new Undecodable(schemaId, DecodeException.detail(misfit));
+            return new Undecodable(schemaId, PayloadDecodeException.detail(misfit));
         }
     }
 }

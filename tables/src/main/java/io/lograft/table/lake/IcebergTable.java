@@ -1,9 +1,9 @@
 package io.lograft.table.lake;
 
-import io.lograft.table.column.ColumnChange;
-import io.lograft.table.column.RecordColumns;
-import io.lograft.table.commit.TableCommit;
-import io.lograft.table.commit.TablePosition;
+import io.lograft.table.column.IcebergColumnChange;
+import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.commit.IcebergCommittedOffsets;
+import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import java.time.Instant;
@@ -56,7 +56,7 @@ public final class IcebergTable {
     static Map<String, String> firstProperties(TableSourceTopicId origin) {
         return Map.of(
                 POSITION,
-                TablePosition.ofNewTable(origin).encoded(),
+                IcebergCommittedOffsets.ofNewTable(origin).encoded(),
                 TableProperties.FORMAT_VERSION,
                 "2",
                 TableProperties.MAX_SNAPSHOT_AGE_MS,
@@ -71,16 +71,16 @@ public final class IcebergTable {
         return files;
     }
 
-    public TablePosition position() {
+    public IcebergCommittedOffsets position() {
         return positionOf(table);
     }
 
-    public TablePosition reloadedPosition() {
+    public IcebergCommittedOffsets reloadedPosition() {
         table.refresh();
         return position();
     }
 
-    static TablePosition positionOf(Table table) {
+    static IcebergCommittedOffsets positionOf(Table table) {
         String text = StreamSupport.stream(SnapshotUtil.currentAncestors(table).spliterator(), false)
                 .flatMap(snapshot -> Stream.ofNullable(snapshot.summary()))
                 .flatMap(summary -> Stream.ofNullable(summary.get(POSITION)))
@@ -89,7 +89,7 @@ public final class IcebergTable {
                 .orElseThrow(() -> new IllegalStateException(
                         "the table exists, but no worker has written it; choose another destination"));
         try {
-            return TablePosition.decode(text);
+            return IcebergCommittedOffsets.decode(text);
         } catch (RuntimeException unreadable) {
             throw new IllegalStateException("the table's " + POSITION + " cannot be read", unreadable);
         }
@@ -134,26 +134,27 @@ public final class IcebergTable {
     }
 
     /** Commits changes that were worked out for the present {@link #schema}. */
-    public void change(List<ColumnChange> changes) {
+    public void change(List<IcebergColumnChange> changes) {
         Schema schema = schema();
         UpdateSchema update = table.updateSchema();
-        for (ColumnChange change : changes) {
+        for (IcebergColumnChange change : changes) {
             switch (change) {
-                case ColumnChange.Add add ->
+                case IcebergColumnChange.Add add ->
                     update.addColumn(
-                            add.parentId() == ColumnChange.TOP ? null : schema.findColumnName(add.parentId()),
+                            add.parentId() == IcebergColumnChange.TOP ? null : schema.findColumnName(add.parentId()),
                             add.name(),
                             add.type(),
                             add.doc());
-                case ColumnChange.Widen widen -> update.updateColumn(schema.findColumnName(widen.id()), widen.type());
+                case IcebergColumnChange.Widen widen ->
+                    update.updateColumn(schema.findColumnName(widen.id()), widen.type());
             }
         }
         update.commit();
     }
 
     /** Returns a writer for a day since 1970, which is null for rows without a timestamp. */
-    public DailyParquetWriter writerOf(Integer day, Instant now) {
-        return new DailyParquetWriter(table, byDay(), day, now);
+    public DayPartitionParquetWriter writerOf(Integer day, Instant now) {
+        return new DayPartitionParquetWriter(table, byDay(), day, now);
     }
 
     /**
@@ -164,18 +165,18 @@ public final class IcebergTable {
         return table.specs().values().stream()
                 .filter(spec -> spec.fields().size() == 1
                         && spec.fields().getFirst().transform().toString().equals("day")
-                        && RecordColumns.TIMESTAMP.equals(
+                        && IcebergMetadataColumns.TIMESTAMP.equals(
                                 schema().findColumnName(spec.fields().getFirst().sourceId())))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
-                        "the table is no longer partitioned by the day of " + RecordColumns.TIMESTAMP));
+                        "the table is no longer partitioned by the day of " + IcebergMetadataColumns.TIMESTAMP));
     }
 
     /**
      * Commits files and their position together. Returns false if another writer came first. If it throws, the commit
      * may have been made.
      */
-    public boolean append(TableCommit commit, List<DataFile> written, Instant now) throws IOException {
+    public boolean append(TableCommitOffsets commit, List<DataFile> written, Instant now) throws IOException {
         if (written.stream().anyMatch(file -> isTooOld(file, now))) {
             return false;
         }

@@ -16,7 +16,7 @@ public final class IcebergTableMaintenance {
     public static void run(IcebergTable table, InstantSource clock) throws IOException {
         // From version 3 on, a rewrite has to carry the ids of rows over.
         if (TableUtil.formatVersion(table.iceberg()) <= 2) {
-            new SmallFileMerge(table, clock).run();
+            new IcebergSmallFileMerger(table, clock).run();
         }
         if (PropertyUtil.propertyAsBoolean(table.iceberg().properties(), TableProperties.GC_ENABLED, true)) {
             IcebergSnapshotExpiry.run(table, clock.instant());

@@ -1,6 +1,6 @@
 package io.lograft.table.lake;
 
-import io.lograft.table.column.RecordColumns;
+import io.lograft.table.column.IcebergMetadataColumns;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
 import org.apache.iceberg.BaseTable;
@@ -24,8 +24,8 @@ public final class PathIcebergCatalog implements IcebergTableCatalog {
             versions.commit(
                     null,
                     TableMetadata.newTableMetadata(
-                            RecordColumns.SCHEMA,
-                            RecordColumns.BY_DAY,
+                            IcebergMetadataColumns.SCHEMA,
+                            IcebergMetadataColumns.BY_DAY,
                             location,
                             IcebergTable.firstProperties(origin)));
         }

@@ -29,15 +29,15 @@ final class SimTable {
     /** An entry of a log. Markers and aborted records are not visible. */
     private record Entry(int id, int epoch, boolean isVisible) {}
 
-    private record Version(TablePosition position, List<Entry> rows) {}
+    private record Version(IcebergCommittedOffsets position, List<Entry> rows) {}
 
-    private record Request(TableCommit commit, List<Entry> rows) {}
+    private record Request(TableCommitOffsets commit, List<Entry> rows) {}
 
     private final Random random;
     private final Mistake mistake;
     private final List<List<Entry>> logs = new ArrayList<>(List.of(new ArrayList<>()));
     private final List<Version> versions =
-            new ArrayList<>(List.of(new Version(TablePosition.ofNewTable(ORIGIN), List.of())));
+            new ArrayList<>(List.of(new Version(IcebergCommittedOffsets.ofNewTable(ORIGIN), List.of())));
     private final List<Request> inFlight = new ArrayList<>();
     private final List<Worker> workers = new ArrayList<>();
     private int epoch;
@@ -127,7 +127,8 @@ final class SimTable {
         List<Entry> rows = new ArrayList<>(current.rows());
         rows.addAll(request.rows());
         check(new HashSet<>(rows).size() == rows.size(), "a record has two rows");
-        versions.add(new Version(TablePosition.decode(request.commit().to().encoded()), rows));
+        versions.add(
+                new Version(IcebergCommittedOffsets.decode(request.commit().to().encoded()), rows));
     }
 
     private static void check(boolean holds, String otherwise) {
@@ -140,7 +141,7 @@ final class SimTable {
         private final TableCommitCore core = new TableCommitCore(Optional.empty(), false);
         private final Map<Integer, TableSourceOffset> cursors = new HashMap<>();
         private final List<Entry> held = new ArrayList<>();
-        private TablePosition lastSent;
+        private IcebergCommittedOffsets lastSent;
 
         void step() {
             if (cursors.isEmpty()) {
@@ -156,7 +157,7 @@ final class SimTable {
             Map<Integer, TableSourceTopicState.Log> facts = new HashMap<>();
             logs.forEach(log ->
                     facts.put(facts.size(), new TableSourceTopicState.Log(0, log.size(), OffsetGaps.NONE, epoch)));
-            TablePosition position = mistake == Mistake.TRUSTS_ITS_OWN_COMMIT && lastSent != null
+            IcebergCommittedOffsets position = mistake == Mistake.TRUSTS_ITS_OWN_COMMIT && lastSent != null
                     ? lastSent
                     : versions.getLast().position();
             held.clear();
@@ -194,7 +195,7 @@ final class SimTable {
         Optional<Request> end() {
             core.reached(cursors);
             cursors.clear();
-            Optional<TableCommit> commit = core.end(Optional.of(ORIGIN));
+            Optional<TableCommitOffsets> commit = core.end(Optional.of(ORIGIN));
             commit.ifPresent(sent -> lastSent = sent.to());
             return commit.map(sent -> new Request(sent, List.copyOf(held)));
         }

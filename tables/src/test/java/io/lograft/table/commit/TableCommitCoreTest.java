@@ -2,7 +2,7 @@ package io.lograft.table.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.cli.table.IcebergExportJob.Adoption;
+import io.lograft.cli.table.IcebergExportParameters.Adoption;
 import io.lograft.model.OffsetGaps;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TableCommitCoreTest {
     private static final TableSourceTopicId ORIGIN = new TableSourceTopicId("c", "t");
     private static final TableSourceOffset MARK = new TableSourceOffset(150, 3);
-    private static final TablePosition STORED = new TablePosition(ORIGIN, Map.of(0, MARK), 2);
+    private static final IcebergCommittedOffsets STORED = new IcebergCommittedOffsets(ORIGIN, Map.of(0, MARK), 2);
 
     private final TableCommitCore core = new TableCommitCore(Optional.empty(), false);
 
@@ -35,12 +35,12 @@ class TableCommitCoreTest {
         String text = "{\"version\":1,\"cluster\":\"c\",\"topic\":\"t\",\"errorRows\":2,\"offsets\":{\"0\":[150,3]}}";
 
         assertThat(STORED.encoded()).isEqualTo(text);
-        assertThat(TablePosition.decode(text)).isEqualTo(STORED);
+        assertThat(IcebergCommittedOffsets.decode(text)).isEqualTo(STORED);
     }
 
     @Test
     void aNewTableBeginsAtTheFirstRecordsOnceAllAreKnown() {
-        TablePosition empty = TablePosition.ofNewTable(ORIGIN);
+        IcebergCommittedOffsets empty = IcebergCommittedOffsets.ofNewTable(ORIGIN);
 
         assertThat(core.begin(empty, topic(ORIGIN, from(40)))).isEqualTo(at(TableSourceOffset.at(40)));
         assertThat(core.begin(empty, new TableSourceTopicState(ORIGIN, 2, Map.of(0, from(40)))))
@@ -62,7 +62,7 @@ class TableCommitCoreTest {
         assertThat(core.end(Optional.of(ORIGIN))).isEmpty();
 
         core.reached(Map.of(0, new TableSourceOffset(101, 4)));
-        TableCommit commit = core.end(Optional.of(ORIGIN)).orElseThrow();
+        TableCommitOffsets commit = core.end(Optional.of(ORIGIN)).orElseThrow();
 
         assertThat(commit.to().marks()).containsEntry(0, new TableSourceOffset(101, 4));
         assertThat(commit.notes()).containsExactly("partition 0 lost offsets 100 to 149, whose rows stay in the table");
@@ -103,7 +103,7 @@ class TableCommitCoreTest {
 
         TableCommitCore adopting = new TableCommitCore(Optional.of(adoption), false);
         assertThat(adopting.begin(STORED, topic)).isEqualTo(at(new TableSourceOffset(offset, epoch)));
-        TablePosition adopted =
+        IcebergCommittedOffsets adopted =
                 adopting.end(Optional.of(topic.origin())).orElseThrow().to();
 
         assertThat(adopting.begin(adopted, topic)).isInstanceOf(TableCommitCore.ReadFrom.class);
@@ -116,12 +116,12 @@ class TableCommitCoreTest {
         TableCommitCore adopting = new TableCommitCore(Optional.of(Adoption.AUTO), false);
         adopting.begin(STORED, recreated);
         adopting.reached(Map.of(0, new TableSourceOffset(2, 0)));
-        TablePosition adopted =
+        IcebergCommittedOffsets adopted =
                 adopting.end(Optional.of(recreated.origin())).orElseThrow().to();
 
         TableCommitCore again = new TableCommitCore(Optional.of(Adoption.AUTO), false);
 
-        assertThat(again.begin(TablePosition.decode(adopted.encoded()), topic(ORIGIN, from(0))))
+        assertThat(again.begin(IcebergCommittedOffsets.decode(adopted.encoded()), topic(ORIGIN, from(0))))
                 .isEqualTo(at(MARK));
     }
 
@@ -131,7 +131,7 @@ class TableCommitCoreTest {
         TableCommitCore away = new TableCommitCore(Optional.of(Adoption.OFFSETS), false);
         away.begin(STORED, copy);
         away.reached(Map.of(0, new TableSourceOffset(400, 1)));
-        TablePosition atCopy =
+        IcebergCommittedOffsets atCopy =
                 away.end(Optional.of(copy.origin())).orElseThrow().to();
 
         TableCommitCore back = new TableCommitCore(Optional.of(Adoption.OFFSETS), false);

@@ -157,14 +157,14 @@ class IcebergTableMaintenanceTest {
 
     @Test
     void whileADayLastsALargeFileWaitsForAsManyBytes() {
-        assertThat(SmallFileMergePolicy.groups(List.of(100L, 1L, 2L, 2L), size -> size, false))
+        assertThat(IcebergFileMergePolicy.groups(List.of(100L, 1L, 2L, 2L), size -> size, false))
                 .containsExactly(List.of(1L, 2L, 2L));
-        assertThat(SmallFileMergePolicy.groups(List.of(100L, 1L), size -> size, false))
+        assertThat(IcebergFileMergePolicy.groups(List.of(100L, 1L), size -> size, false))
                 .isEmpty();
-        assertThat(SmallFileMergePolicy.groups(List.of(100L, 1L), size -> size, true))
+        assertThat(IcebergFileMergePolicy.groups(List.of(100L, 1L), size -> size, true))
                 .containsExactly(List.of(1L, 100L));
         long large = 15 << 20;
-        assertThat(SmallFileMergePolicy.groups(List.of(large, large, large, large), size -> size, true))
+        assertThat(IcebergFileMergePolicy.groups(List.of(large, large, large, large), size -> size, true))
                 .containsExactly(List.of(large, large, large));
     }
 }

@@ -8,7 +8,7 @@ import static io.lograft.table.lake.TestLake.rowAt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.table.column.ColumnChange;
+import io.lograft.table.column.IcebergColumnChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -130,9 +130,11 @@ class IcebergTableTest {
     @Test
     void filesAreRefusedIfTheCatalogHasLostTheirColumn() throws IOException {
         IcebergTable table = lake.load();
-        table.change(List.of(new ColumnChange.Add(ColumnChange.TOP, "mine", Types.LongType.get(), null)));
+        table.change(List.of(new IcebergColumnChange.Add(IcebergColumnChange.TOP, "mine", Types.LongType.get(), null)));
         lake.delete(METADATA + "v2.metadata.json");
-        lake.load().change(List.of(new ColumnChange.Add(ColumnChange.TOP, "other", Types.LongType.get(), null)));
+        lake.load()
+                .change(List.of(
+                        new IcebergColumnChange.Add(IcebergColumnChange.TOP, "other", Types.LongType.get(), null)));
 
         assertThat(appendUpTo(table, 1)).isFalse();
     }
@@ -173,7 +175,7 @@ class IcebergTableTest {
     @Test
     void aWriterThatHasThrownLeavesNoFile() throws IOException {
         IcebergTable table = lake.load();
-        DailyParquetWriter writer = table.writerOf(0, NOW);
+        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
         writer.write(rowAt(table, 0L));
         assertThatThrownBy(() -> writer.write(rowAt(table, "no number"))).isInstanceOf(RuntimeException.class);
 
@@ -184,7 +186,7 @@ class IcebergTableTest {
     @Test
     void aFileThatCouldBeSweptSoonIsNotCommitted() throws IOException {
         IcebergTable table = lake.load();
-        DailyParquetWriter writer = table.writerOf(0, NOW);
+        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
         writer.write(rowAt(table, 0L));
         List<DataFile> files = writer.finish();
 

@@ -1,8 +1,8 @@
 package io.lograft.table.lake;
 
-import io.lograft.table.column.RecordColumns;
-import io.lograft.table.commit.TableCommit;
-import io.lograft.table.commit.TablePosition;
+import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.commit.IcebergCommittedOffsets;
+import io.lograft.table.commit.TableCommitOffsets;
 import io.lograft.table.commit.TableSourceOffset;
 import io.lograft.table.commit.TableSourceTopicId;
 import java.io.IOException;
@@ -42,8 +42,8 @@ public class TestLake implements TableFileStore {
 
     /** Writes and commits a row for each offset from the table's position up to this one. */
     static boolean appendUpTo(IcebergTable table, long end) throws IOException {
-        TablePosition from = table.position();
-        DailyParquetWriter writer = table.writerOf(0, NOW);
+        IcebergCommittedOffsets from = table.position();
+        DayPartitionParquetWriter writer = table.writerOf(0, NOW);
         for (long offset = offsetOf(table); offset < end; offset++) {
             writer.write(rowAt(table, offset));
         }
@@ -51,15 +51,16 @@ public class TestLake implements TableFileStore {
     }
 
     static Record rowAt(IcebergTable table, Object offset) {
-        return GenericRecord.create(table.schema()).copy(RecordColumns.OFFSET, offset);
+        return GenericRecord.create(table.schema()).copy(IcebergMetadataColumns.OFFSET, offset);
     }
 
     static long offsetOf(IcebergTable table) {
         return table.position().marks().getOrDefault(0, TableSourceOffset.at(0)).offset();
     }
 
-    public static TableCommit commitOf(TablePosition from, long end) {
-        return new TableCommit(from, new TablePosition(ORIGIN, Map.of(0, new TableSourceOffset(end, 0)), 0), List.of());
+    public static TableCommitOffsets commitOf(IcebergCommittedOffsets from, long end) {
+        return new TableCommitOffsets(
+                from, new IcebergCommittedOffsets(ORIGIN, Map.of(0, new TableSourceOffset(end, 0)), 0), List.of());
     }
 
     List<DataFile> dataFiles() throws IOException {
@@ -82,13 +83,13 @@ public class TestLake implements TableFileStore {
                 stored.forEach(rows::add);
             }
         }
-        rows.sort(Comparator.comparing(row -> (Long) row.getField(RecordColumns.OFFSET)));
+        rows.sort(Comparator.comparing(row -> (Long) row.getField(IcebergMetadataColumns.OFFSET)));
         return rows;
     }
 
     List<Long> offsets() throws IOException {
         return rows().stream()
-                .map(row -> (Long) row.getField(RecordColumns.OFFSET))
+                .map(row -> (Long) row.getField(IcebergMetadataColumns.OFFSET))
                 .toList();
     }
 

@@ -3,7 +3,7 @@ package io.lograft.broker.app;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.mirror.runtime.MirrorTargetAccessControl;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MirrorChange;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Applies the ACL and user changes that a mirror copies from its source, and writes them to the audit log with "mirror
  * NAME" as the user.
  */
-record AuditedMirrorAclWriter(BrokerAuthorizer authorizer, AccessChangeService changes)
+record AuditedMirrorAclWriter(BrokerAuthorizer authorizer, UserAclQuotaChangeService changes)
         implements MirrorTargetAccessControl {
     @Override
     public boolean isSuperUser(String user) {

@@ -7,11 +7,11 @@ import io.lograft.broker.api.remote.BackupServiceApi;
 import io.lograft.broker.api.remote.RestorePointPeerClient;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteStorageConfig;
-import io.lograft.broker.app.remote.RemoteStorage;
+import io.lograft.broker.app.remote.RemoteStorageWiring;
 import io.lograft.broker.app.remote.SchemaBackups;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
-import io.lograft.broker.app.services.PartitionServices;
+import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -23,15 +23,15 @@ import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
-import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
 import io.lograft.broker.remote.restore.FormerClusterObjectCleaner;
+import io.lograft.broker.remote.restore.RestoreBucketLister;
 import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
-import io.lograft.broker.schema.store.SchemaStore;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -43,11 +43,11 @@ import java.util.concurrent.Executor;
  */
 record BackupRestoreWiring(
         GrpcServiceFactory.Parts parts,
-        PartitionServices partitions,
+        ProduceAndFetchServices partitions,
         CoordinatorServices coordinators,
-        RemoteStorage remote,
+        RemoteStorageWiring remote,
         ThreadSource threads,
-        SchemaStore schemas) {
+        SchemaRegistryStore schemas) {
     private static final int BACKUP_THREADS = 2;
 
     /** Creates the backups, and starts them if remote storage is configured. */
@@ -56,7 +56,7 @@ record BackupRestoreWiring(
         Executor writers = threads.workers("backup", BACKUP_THREADS);
         LagOffsetFetcher leaders = new LagOffsetFetcher(
                 parts.state(),
-                new GrpcListOffsetsHandler(partitions.replicas(), parts.facts(), partitions.offsets()),
+                new GrpcListOffsetsHandler(partitions.replicas(), parts.metadata(), partitions.offsets()),
                 parts.peers());
         BackupContext context = new BackupContext(
                 parts.config().brokerId(),
@@ -126,11 +126,11 @@ record BackupRestoreWiring(
     BindableService service() {
         RemoteStorageConfig config = parts.config().remote();
         EventLoop loop = remote.loop();
-        Executor work = threads.workers("restore", BucketReader.CONCURRENCY);
+        Executor work = threads.workers("restore", RestoreBucketLister.CONCURRENCY);
         RestoreContext context = new RestoreContext(
                 parts.session()::image,
                 parts.session()::submit,
-                BucketReader.retrying(remote.callsOn(work), RestoreContext.pauses(loop, work)),
+                RestoreBucketLister.retrying(remote.callsOn(work), RestoreContext.pauses(loop, work)),
                 loop,
                 work,
                 new SecureRandom()::nextLong);
@@ -148,7 +148,7 @@ record BackupRestoreWiring(
         return new RestoreServiceApi(
                 new TopicRestore(context),
                 cluster,
-                new AccessChangeService(parts.session()::submit),
+                new UserAclQuotaChangeService(parts.session()::submit),
                 parts.topicCommands());
     }
 

@@ -2,12 +2,12 @@ package io.lograft.broker.app;
 
 import io.grpc.BindableService;
 import io.lograft.broker.api.balance.BalanceServiceApi;
-import io.lograft.broker.api.balance.DiskReports;
+import io.lograft.broker.api.balance.BalancerDiskReporter;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BalanceStatus;
-import io.lograft.broker.balance.BrokerReport;
+import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.broker.balance.runtime.BalancerPort;
 import io.lograft.broker.balance.runtime.BalancerRuntime;
 import io.lograft.broker.concurrent.EventLoop;
@@ -63,7 +63,7 @@ final class BalancerWiring implements BalancerPort {
                 parts.state(),
                 parts.clientCommands(),
                 runtime,
-                new DiskReports(parts.directories(), replicas),
+                new BalancerDiskReporter(parts.directories(), replicas),
                 parts.peers());
     }
 
@@ -85,10 +85,10 @@ final class BalancerWiring implements BalancerPort {
     }
 
     @Override
-    public CompletableFuture<BrokerReport> report(BrokerId broker) {
+    public CompletableFuture<BrokerLoadReport> report(BrokerId broker) {
         return parts.peers()
                 .call(broker, BalanceServiceGrpc.getReportDisksMethod(), ReportDisksRequest.getDefaultInstance())
-                .thenApply(DiskReports::read);
+                .thenApply(BalancerDiskReporter::read);
     }
 
     @Override

@@ -4,13 +4,13 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.controller.ControllerNode;
-import io.lograft.broker.host.DirectoryScrub;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
 import io.lograft.broker.host.LogDirectoryRegistry;
+import io.lograft.broker.host.LogDirectoryScrubber;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import java.io.File;
@@ -22,7 +22,7 @@ import java.nio.file.Path;
  */
 record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession session) {
 
-    void ofPartitions(PartitionRegistry registry) {
+    void ofPartitions(LocalReplicaRegistry registry) {
         metrics.register(Metric.UNDER_REPLICATED, () -> session.image().underReplicatedCount());
         metrics.register(Metric.OFFLINE, () -> session.image().offlineCount());
         metrics.register(Metric.BELOW_MINIMUM, () -> session.image().belowMinimumCount());
@@ -36,7 +36,7 @@ record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession se
     }
 
     void ofStorage(
-            PartitionRegistry registry,
+            LocalReplicaRegistry registry,
             LockedLogDirectories storages,
             LogDirectoryRegistry hosts,
             ClusterAgreedClock clocks) {
@@ -65,7 +65,7 @@ record BrokerGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession se
         metrics.register(Metric.IS_CLOCK_SOUND, () -> clocks.isTrusted() ? 1 : 0);
     }
 
-    void ofScrub(DirectoryScrub scrub) {
+    void ofScrub(LogDirectoryScrubber scrub) {
         metrics.register(Metric.SCRUB_BYTES, scrub.toString(), scrub::verifiedBytes);
         metrics.register(Metric.SCRUB_FINDINGS, scrub.toString(), scrub::findings);
         metrics.register(Metric.SCRUB_PATCHES, scrub.toString(), scrub::patches);

@@ -8,9 +8,9 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.LoadedBrokerConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.disk.DiskReserve;
-import io.lograft.broker.app.disk.LocalDisk;
+import io.lograft.broker.app.disk.FileSystemLogDirectory;
 import io.lograft.broker.app.listeners.GrpcAndHttpListeners;
-import io.lograft.broker.app.listeners.KafkaEndpoints;
+import io.lograft.broker.app.listeners.KafkaListenerLifecycle;
 import io.lograft.broker.app.listeners.ResourceLimitMetrics;
 import io.lograft.broker.app.listeners.RestEndpoint;
 import io.lograft.broker.app.listeners.VoterPortChecker;
@@ -22,12 +22,12 @@ import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.app.member.ReplicationStackSettingsFactory;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.app.process.ThreadPoolSizing;
-import io.lograft.broker.app.remote.RemoteStorage;
 import io.lograft.broker.app.remote.RemoteStorageAdminWiring;
+import io.lograft.broker.app.remote.RemoteStorageWiring;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
-import io.lograft.broker.app.services.PartitionServices;
+import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.UncleanElectionAlarm;
 import io.lograft.broker.concurrent.Clock;
@@ -51,8 +51,8 @@ import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.replica.compaction.Compactor;
-import io.lograft.broker.service.SchemaValidation;
-import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.EffectiveSettingResolver;
+import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.BlockedThreadSocketCloser;
 import io.lograft.broker.transport.GrpcTransport;
@@ -110,15 +110,15 @@ public final class BrokerNode implements AutoCloseable {
     private final BrokerReplicationStack member;
     private final BrokerSession session;
     private final List<Compactor> compactors;
-    private final RemoteStorage remote;
+    private final RemoteStorageWiring remote;
     private final RemoteStorageServiceApi storageService;
     private final ControllerNode controller;
     private final LogServiceApi logService;
     private final GrpcAndHttpListeners endpoints;
     private final GrpcServiceFactory.Parts serviceParts;
-    private final PartitionServices partitions;
+    private final ProduceAndFetchServices partitions;
     private final CoordinatorServices coordinators;
-    private final KafkaEndpoints kafka;
+    private final KafkaListenerLifecycle kafka;
     private final RestEndpoint rest;
     private final MonitoringWiring insight;
     private final MirrorWiring mirrors;
@@ -149,7 +149,7 @@ public final class BrokerNode implements AutoCloseable {
             node.security.start(node.metrics);
             node.schemas.start(node.metadataLoop, node.metrics);
             node.rest.open(node.endpoints.localCalls());
-            BrokerSettingsPublisher announcer = new BrokerSettingsPublisher(node.config, node.serviceParts.session());
+            BrokerSettingsAnnouncer announcer = new BrokerSettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             node.balance.start(node.metrics);
             node.controller.startHealthChecks(
@@ -209,7 +209,7 @@ public final class BrokerNode implements AutoCloseable {
         BrokerDirectoryLayout.migrateMetadataDirectory(config);
         storages = LockedLogDirectories.open(
                 config.brokerId(),
-                LocalDisk.of(
+                FileSystemLogDirectory.of(
                         config.storage().directories(),
                         OpenFileLimit.openFiles(config.storage().openFilesMax())));
         systemThreads = new PlatformThreadSource(transport.threads(), fatal);
@@ -226,7 +226,7 @@ public final class BrokerNode implements AutoCloseable {
         metadataLoop = member.loop();
         fetchLoops = systemThreads.loops("fetch", sizing.loops(), member.clocks());
         compactors = compactors(fatal);
-        remote = new RemoteStorage(config, member, systemThreads, metrics);
+        remote = new RemoteStorageWiring(config, member, systemThreads, metrics);
         controller = controllerNode(fatal);
         BrokerReadiness readiness = member.readiness();
         readiness.noteFrom(this::note);
@@ -248,7 +248,7 @@ public final class BrokerNode implements AutoCloseable {
                 ownClients, config.simpleApi(), transport.admission().budgets(), readBudget, fatal);
         serviceParts = new GrpcServiceFactory.Parts(
                 config,
-                new SettingSources(config.brokerId(), reading.settings()),
+                new EffectiveSettingResolver(config.brokerId(), reading.settings()),
                 session,
                 controller,
                 member.registry(),
@@ -262,7 +262,7 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("codec", sizing.loops(), member.clocks()),
                 systemThreads.loops("queue", sizing.loops(), member.clocks()));
 
-        partitions = new PartitionServices(serviceParts, threads, remote.reads(), this::schemaValidation);
+        partitions = new ProduceAndFetchServices(serviceParts, threads, remote.reads(), this::schemaValidation);
         coordinators = new CoordinatorServices(serviceParts, partitions, threads.queue(), security::mayRead);
         schemas = new SchemaRegistryWiring(
                 serviceParts,
@@ -323,7 +323,7 @@ public final class BrokerNode implements AutoCloseable {
                 metrics,
                 readiness,
                 fatal);
-        kafka = new KafkaEndpoints(config, session, endpoints);
+        kafka = new KafkaListenerLifecycle(config, session, endpoints);
         rest = new RestEndpoint(config, security, fatal);
     }
 
@@ -338,7 +338,7 @@ public final class BrokerNode implements AutoCloseable {
         votersWriter.execute(() -> knownVoters.store(voters.addresses()));
     }
 
-    private SchemaValidation schemaValidation() {
+    private ProduceSchemaValidation schemaValidation() {
         return schemas.validation();
     }
 
@@ -358,7 +358,7 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     private GroupCoordinatorRuntime groupCoordinators(EventLoopGroup loops) {
-        GroupCoordinatorRuntime made = new GroupCoordinatorRuntime(
+        GroupCoordinatorRuntime created = new GroupCoordinatorRuntime(
                 loops,
                 member.clocks()::isTrusted,
                 session::image,
@@ -366,9 +366,9 @@ public final class BrokerNode implements AutoCloseable {
                 GroupFactory::create,
                 security::mayRead,
                 config.groups().budget());
-        member.registry().watch(made);
-        session.addListener(made::imageChanged);
-        return made;
+        member.registry().watch(created);
+        session.addListener(created::imageChanged);
+        return created;
     }
 
     private List<Compactor> compactors(Consumer<Throwable> fatal) {

@@ -10,7 +10,7 @@ import io.lograft.broker.schema.copy.ExternalSchemaRegistryReader;
 import io.lograft.broker.schema.copy.SchemaRegistryMirror;
 import io.lograft.broker.schema.registry.SchemaIdJump;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
-import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.OperationsSettingTable;
@@ -41,11 +41,11 @@ final class MirrorSchemaCopiers {
     }
 
     private final MirrorClientConfigReader files;
-    private final SchemaStore store;
+    private final SchemaRegistryStore store;
     private final Executor threads;
     private final Map<Mirror.Source, Copier> copiers = new ConcurrentHashMap<>();
 
-    MirrorSchemaCopiers(MirrorClientConfigReader files, SchemaStore store, Executor threads) {
+    MirrorSchemaCopiers(MirrorClientConfigReader files, SchemaRegistryStore store, Executor threads) {
         this.files = files;
         this.store = store;
         this.threads = threads;

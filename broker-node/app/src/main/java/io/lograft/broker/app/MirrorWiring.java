@@ -11,11 +11,11 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
-import io.lograft.broker.mirror.runtime.MirrorMetadataClient;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
-import io.lograft.broker.schema.store.SchemaStore;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.service.read.FetchBatchSource;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
@@ -29,18 +29,18 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
             GrpcServiceFactory.Parts parts,
             FetchBatchSource readSource,
             CoordinatorServices coordinators,
-            SchemaStore schemas,
+            SchemaRegistryStore schemas,
             BrokerAuthorizer authorizer,
             Consumer<Throwable> fatal) {
         MirrorConfig config = parts.config().mirrors();
         MirrorClientConfigReader files = new MirrorClientConfigReader(config.directory());
         MirrorSchemaCopiers registries =
                 new MirrorSchemaCopiers(files, schemas, new ThreadPerTask("mirror-schemas", fatal));
-        AccessChangeService access = new AccessChangeService(parts.session()::submit);
+        UserAclQuotaChangeService access = new UserAclQuotaChangeService(parts.session()::submit);
         MirrorRuntime runtime = MirrorRuntime.onThreads(
                 new MirrorContext(
-                        new KafkaSourceConnector(files, registries),
-                        new MirrorMetadataClient(parts.state(), parts.topicCommands()),
+                        new KafkaMirrorSourceConnector(files, registries),
+                        new MirrorTargetMetadataClient(parts.state(), parts.topicCommands()),
                         new MirrorTargetLogs(parts.registry(), readSource),
                         new GrpcMirrorPeers(coordinators.groups(), coordinators.queues(), parts.peers()),
                         new AuditedMirrorAclWriter(authorizer, access),

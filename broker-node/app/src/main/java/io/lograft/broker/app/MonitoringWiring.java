@@ -7,11 +7,11 @@ import io.lograft.broker.api.operations.DiagnosticsServiceApi;
 import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LagOffsetFetcher;
 import io.lograft.broker.api.operations.OperationsServiceApi;
-import io.lograft.broker.app.logging.LoggingSettings;
+import io.lograft.broker.app.logging.LoggingSettingsApplier;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
-import io.lograft.broker.app.services.PartitionServices;
+import io.lograft.broker.app.services.ProduceAndFetchServices;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
@@ -25,15 +25,15 @@ import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
-import io.lograft.broker.monitoring.GroupLags;
+import io.lograft.broker.monitoring.GroupLagCalculator;
+import io.lograft.broker.monitoring.KafkaUnreachableLeaderFinder;
 import io.lograft.broker.monitoring.MetricsHistoryRecorder;
 import io.lograft.broker.monitoring.OpenTransactionMetrics;
-import io.lograft.broker.monitoring.TopicTraffic;
-import io.lograft.broker.monitoring.UnreachableLeaderFinder;
+import io.lograft.broker.monitoring.TopicTrafficCounters;
 import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.transaction.TransactionEndReason;
 import io.lograft.broker.transport.PeerCalls;
@@ -59,8 +59,8 @@ final class MonitoringWiring implements AutoCloseable {
     private final MicrometerMetrics metrics;
     private final EventLog eventLog = new EventLog();
     private final Clock clock = Clock.SYSTEM;
-    private final TopicTraffic traffic;
-    private final SettingSources settings;
+    private final TopicTrafficCounters traffic;
+    private final EffectiveSettingResolver settings;
     private final LagOffsetFetcher leaders;
     private final BrokerQueueService queues;
     private final BlockingTaskPool worker;
@@ -73,7 +73,7 @@ final class MonitoringWiring implements AutoCloseable {
 
     MonitoringWiring(
             GrpcServiceFactory.Parts parts,
-            PartitionServices partitions,
+            ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             SecurityWiring security,
             ScrubService scrubs,
@@ -84,12 +84,12 @@ final class MonitoringWiring implements AutoCloseable {
         this.metrics = metrics;
         settings = parts.settings();
         queues = coordinators.queues();
-        traffic = new TopicTraffic(parts.registry(), clock.nowMs());
+        traffic = new TopicTrafficCounters(parts.registry(), clock.nowMs());
         worker = new BlockingTaskPool("operations", 1, fatal);
         PeerCalls peers = parts.peers();
         leaders = new LagOffsetFetcher(
                 parts.state(),
-                new GrpcListOffsetsHandler(partitions.replicas(), parts.facts(), partitions.offsets()),
+                new GrpcListOffsetsHandler(partitions.replicas(), parts.metadata(), partitions.offsets()),
                 peers);
         TopicPolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
@@ -115,7 +115,7 @@ final class MonitoringWiring implements AutoCloseable {
         metrics.register(Metric.MISSING_VOTERS, () -> voterShortage().missingCount());
         metrics.register(
                 Metric.UNREACHABLE_LEADERS,
-                () -> UnreachableLeaderFinder.of(state.image()).size());
+                () -> KafkaUnreachableLeaderFinder.of(state.image()).size());
         for (TransactionEndReason ending : TransactionEndReason.values()) {
             metrics.register(
                     Metric.ENDED_TRANSACTIONS,
@@ -129,13 +129,13 @@ final class MonitoringWiring implements AutoCloseable {
     }
 
     /** To be called before the session starts. */
-    void start(EventLoop metadata, BrokerSettingsPublisher announcer) {
+    void start(EventLoop metadata, BrokerSettingsAnnouncer announcer) {
         BrokerSession session = parts.session();
         session.addListener((before, now, records) -> {
             eventLog.changed(before, now, records, clock.wallMs());
             announcer.announce();
             Map<String, SettingValue> own = settings.ofBroker(now);
-            LoggingSettings.OF_PROCESS.use(
+            LoggingSettingsApplier.OF_PROCESS.use(
                     own.get(OperationsSettingTable.LOGGING_LEVEL.key()).text(),
                     own.get(OperationsSettingTable.LOGGING_FORMAT.key()).text());
         });
@@ -161,7 +161,7 @@ final class MonitoringWiring implements AutoCloseable {
         ClusterImage image = parts.session().image();
         CompletableFuture<OpenTransactionMetrics> backlog =
                 OpenTransactionMetrics.of(parts.registry().all());
-        String lags = GroupLags.metrics(standings(), image, leaders);
+        String lags = GroupLagCalculator.metrics(standings(), image, leaders);
         return metrics.scrape()
                 + authorizer.requests().metrics()
                 + authorizer.clients().metrics()
@@ -194,7 +194,7 @@ final class MonitoringWiring implements AutoCloseable {
                                 one.status().oldestAgeMs(),
                                 one.status().dead()))
                         .toList());
-        history.recordLags(wallMs, GroupLags.of(standings(), image, leaders));
+        history.recordLags(wallMs, GroupLagCalculator.of(standings(), image, leaders));
     }
 
     /**

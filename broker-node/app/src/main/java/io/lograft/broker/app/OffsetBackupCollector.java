@@ -5,10 +5,10 @@ import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.queue.store.QueueStateShard;
-import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.legacy.SurvivingEpochEndOffsets;
+import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.legacy.RestoreEpochEndOffsetLookup;
 import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
 import io.lograft.metadata.command.SettingsOwner;
@@ -34,9 +34,9 @@ public record OffsetBackupCollector(
         Supplier<CompletableFuture<List<Snapshot<GroupOffsetsSummary>>>> groups,
         Supplier<CompletableFuture<List<Snapshot<QueueStateShard.Start>>>> queues,
         Supplier<ClusterImage> image)
-        implements Supplier<CompletableFuture<List<ShardOffsets>>> {
+        implements Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> {
     @Override
-    public CompletableFuture<List<ShardOffsets>> get() {
+    public CompletableFuture<List<GroupOffsetsForBackup>> get() {
         return groups.get()
                 .thenCombine(
                         queues.get(),
@@ -46,7 +46,7 @@ public record OffsetBackupCollector(
                                 .toList());
     }
 
-    private ShardOffsets ofGroups(Snapshot<GroupOffsetsSummary> shard) {
+    private GroupOffsetsForBackup ofGroups(Snapshot<GroupOffsetsSummary> shard) {
         ClusterImage now = image.get();
         List<BackedUpGroupOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
@@ -63,7 +63,8 @@ public record OffsetBackupCollector(
                 outputs.put(group.groupId(), group.outputs());
             }
         }
-        return new ShardOffsets(BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
+        return new GroupOffsetsForBackup(
+                BackupObjectKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs, pending);
     }
 
     /** A topic without uploads comes back empty, so no restore point has to wait for its offsets. */
@@ -73,7 +74,7 @@ public record OffsetBackupCollector(
                 .anyMatch(RestorePointBuilder::uploads);
     }
 
-    private ShardOffsets ofQueues(Snapshot<QueueStateShard.Start> shard) {
+    private GroupOffsetsForBackup ofQueues(Snapshot<QueueStateShard.Start> shard) {
         ClusterImage now = image.get();
         List<BackedUpGroupOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
@@ -85,7 +86,8 @@ public record OffsetBackupCollector(
                     .flatMap(now::topic)
                     .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));
         }
-        return new ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
+        return new GroupOffsetsForBackup(
+                BackupObjectKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs, Set.of());
     }
 
     /**
@@ -106,6 +108,6 @@ public record OffsetBackupCollector(
     }
 
     private static long keptEnd(PartitionId partition, int leaderEpoch, ClusterImage now) {
-        return SurvivingEpochEndOffsets.keptIn(now).of(partition, leaderEpoch);
+        return RestoreEpochEndOffsetLookup.keptIn(now).of(partition, leaderEpoch);
     }
 }

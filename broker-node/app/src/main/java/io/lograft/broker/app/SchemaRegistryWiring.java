@@ -31,7 +31,7 @@ import io.lograft.broker.schema.service.SchemaTaskExecutor;
 import io.lograft.broker.schema.store.BlockingGrpcCallRunner;
 import io.lograft.broker.schema.store.SchemaLogGrpcClient;
 import io.lograft.broker.schema.store.SchemaLogLeaderServiceApi;
-import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.model.InternalTopic;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
 
     private final BoundedVirtualThreadExecutor brokerCalls;
     private final BoundedVirtualThreadExecutor following;
-    private final SchemaStore store;
+    private final SchemaRegistryStore store;
     private final SchemaRegistryReadService reads;
     private final SchemaRegistryWriteService changes;
     private final SchemaInUseGuard guards;
@@ -88,7 +88,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
                         config.replicationFactor(),
                         SEGMENT_BYTES,
                         parts.config().topics()));
-        store = new SchemaStore(
+        store = new SchemaRegistryStore(
                 new SchemaLogGrpcClient(
                         topic,
                         session::image,
@@ -106,7 +106,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
     }
 
     /** This broker's copy of the registry. */
-    SchemaStore store() {
+    SchemaRegistryStore store() {
         return store;
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.app;
 
-import io.lograft.broker.cluster.ImageListener;
-import io.lograft.broker.service.SettingLimits;
+import io.lograft.broker.cluster.MetadataImageListener;
+import io.lograft.broker.service.SettingLimitChecker;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Logs a warning for each setting in the metadata whose value exceeds what Lograft supports. An earlier version or a
  * mirror may have stored it. Owned by: metadata loop.
  */
-final class SettingLimitWarner implements ImageListener {
+final class SettingLimitWarner implements MetadataImageListener {
     private final Consumer<String> warnings;
 
     SettingLimitWarner(Consumer<String> warnings) {
@@ -42,19 +42,19 @@ final class SettingLimitWarner implements ImageListener {
         warn(
                 "topic " + topic.name(),
                 before.topic(topic.id())
-                        .map(former -> SettingLimits.ofTopic(former.configs()))
+                        .map(former -> SettingLimitChecker.ofTopic(former.configs()))
                         .orElse(List.of()),
-                SettingLimits.ofTopic(topic.configs()));
+                SettingLimitChecker.ofTopic(topic.configs()));
     }
 
     private void check(ClusterImage before, ClusterImage now, SettingsOwner owner) {
         warn(
                 (owner.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + owner.name()).strip(),
-                SettingLimits.of(owner, before.settings(owner)),
-                SettingLimits.of(owner, now.settings(owner)));
+                SettingLimitChecker.of(owner, before.settings(owner)),
+                SettingLimitChecker.of(owner, now.settings(owner)));
     }
 
-    private void warn(String owner, List<SettingLimits.Excess> known, List<SettingLimits.Excess> present) {
+    private void warn(String owner, List<SettingLimitChecker.Excess> known, List<SettingLimitChecker.Excess> present) {
         present.stream()
                 .filter(excess -> !known.contains(excess))
                 .forEach(excess -> warnings.accept(owner + ": " + excess.key() + "=" + excess.written()

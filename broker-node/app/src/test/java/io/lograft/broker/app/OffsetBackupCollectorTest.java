@@ -8,7 +8,7 @@ import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
-import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.point.RestorePointBuilder.PendingTransaction;
@@ -60,7 +60,7 @@ final class OffsetBackupCollectorTest {
     }
 
     private Set<PendingTransaction> awaited() {
-        var sent = new GroupOverview.Pending(new GroupTransaction(7, 0, 3), 0, List.of(ORDERS));
+        var sent = new GroupOverview.Pending(new OffsetCommitTransactionId(7, 0, 3), 0, List.of(ORDERS));
         var shard =
                 new Snapshot<>(0, 0, List.of(new GroupOffsetsSummary("billing", 0, Map.of(), Set.of(), List.of(sent))));
         return new OffsetBackupCollector(

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -64,7 +64,7 @@ class PreferredLeaderSchedulerTest {
             List<PartitionId> step = leaders.nextStep(cluster.image(), nowMs);
             if (!step.isEmpty()) {
                 steps.put(nowMs / 1_000, step.size());
-                cluster.carryOut(new MetadataCommand.ElectLeaders(step, ElectionKind.PREFERRED));
+                cluster.carryOut(new MetadataCommand.ElectLeaders(step, PartitionElectionKind.PREFERRED));
             }
         }
         return steps;

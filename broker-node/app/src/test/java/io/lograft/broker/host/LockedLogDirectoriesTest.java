@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.disk.DiskReserve;
-import io.lograft.broker.app.disk.LocalDisk;
+import io.lograft.broker.app.disk.FileSystemLogDirectory;
 import io.lograft.broker.host.DirectoryPlacementPolicy.Candidate;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.OpenFileCache;
@@ -47,7 +47,7 @@ final class LockedLogDirectoriesTest {
     }
 
     private LockedLogDirectories open() throws IOException {
-        return LockedLogDirectories.open(BROKER, LocalDisk.of(List.of(a, b), OPEN_FILES));
+        return LockedLogDirectories.open(BROKER, FileSystemLogDirectory.of(List.of(a, b), OPEN_FILES));
     }
 
     @Test
@@ -97,7 +97,7 @@ final class LockedLogDirectoriesTest {
         Files.delete(b.resolve("meta.properties"));
         Files.copy(a.resolve("meta.properties"), b.resolve("meta.properties"));
         assertThatThrownBy(this::open)
-                .isInstanceOf(WrongDirectoryException.class)
+                .isInstanceOf(WrongLogDirectoryException.class)
                 .hasMessageContaining(a.toString())
                 .hasMessageContaining(b.toString());
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.app.disk.LocalDisk;
+import io.lograft.broker.app.disk.FileSystemLogDirectory;
 import io.lograft.broker.log.io.OpenFileCache;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
@@ -21,31 +21,36 @@ class LockedLogDirectoryTest {
 
     @Test
     void knowsItsIdentityAgain() throws IOException {
-        try (LockedLogDirectory storage = LockedLogDirectory.open(BROKER, new LocalDisk(directory, OPEN_FILES))) {
+        try (LockedLogDirectory storage =
+                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
             assertThat(storage.startupState().isNew()).isTrue();
             storage.record("cluster", 7);
         }
-        try (LockedLogDirectory storage = LockedLogDirectory.open(BROKER, new LocalDisk(directory, OPEN_FILES))) {
+        try (LockedLogDirectory storage =
+                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
             assertThat(storage.startupState().isNew()).isFalse();
             assertThat(storage.startupState().brokerEpoch()).isEqualTo(7);
             assertThat(storage.clusterId()).isEqualTo("cluster");
         }
-        assertThatThrownBy(() -> LockedLogDirectory.open(new BrokerId(4), new LocalDisk(directory, OPEN_FILES)))
+        assertThatThrownBy(() ->
+                        LockedLogDirectory.open(new BrokerId(4), new FileSystemLogDirectory(directory, OPEN_FILES)))
                 .hasMessageContaining("belongs to broker 3");
     }
 
     /** Who it belongs to, and how old it is, nobody knows: to take it for new would be to trust it. */
     @Test
     void partitionsWithoutAnIdentityAreNotTakenForANewDirectory() throws IOException {
-        try (LockedLogDirectory storage = LockedLogDirectory.open(BROKER, new LocalDisk(directory, OPEN_FILES))) {
+        try (LockedLogDirectory storage =
+                LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))) {
             storage.record("cluster", 7);
         }
         Files.createDirectory(directory.resolve("orders-0"));
         Files.delete(directory.resolve("meta.properties"));
-        assertThatThrownBy(() -> LockedLogDirectory.open(BROKER, new LocalDisk(directory, OPEN_FILES)))
+        assertThatThrownBy(() -> LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(directory + " holds partitions, but no meta.properties");
         Files.delete(directory.resolve("orders-0"));
-        LockedLogDirectory.open(BROKER, new LocalDisk(directory, OPEN_FILES)).close();
+        LockedLogDirectory.open(BROKER, new FileSystemLogDirectory(directory, OPEN_FILES))
+                .close();
     }
 }

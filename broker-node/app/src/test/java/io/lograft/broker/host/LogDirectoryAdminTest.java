@@ -3,7 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.app.disk.LocalDisk;
+import io.lograft.broker.app.disk.FileSystemLogDirectory;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -11,11 +11,11 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.log.io.OpenFileCache;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskBudget;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ReplicateRequest;
@@ -55,13 +55,13 @@ final class LogDirectoryAdminTest {
     private LockedLogDirectories storages;
 
     private LogDirectoryAdmin admin() throws IOException {
-        storages = LockedLogDirectories.open(SELF, LocalDisk.of(List.of(root), new OpenFileCache(64)));
+        storages = LockedLogDirectories.open(SELF, FileSystemLogDirectory.of(List.of(root), new OpenFileCache(64)));
         EventLoop loop = loops.all().get(0);
-        PartitionRegistry registry = new PartitionRegistry();
-        DiskBudget diskBudget = new DiskBudget();
+        LocalReplicaRegistry registry = new LocalReplicaRegistry();
+        DiskSpaceBudget diskBudget = new DiskSpaceBudget();
         ReplicaDependencies dependencies = new ReplicaDependencies(
                 new ReplicationServer(() -> "cluster", registry),
-                new LeaderConnections(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
+                new FollowerToLeaderStreams(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                 new UnansweredProposals(reason -> {}),
                 storage,
                 new CollectedFailures(broken::add),

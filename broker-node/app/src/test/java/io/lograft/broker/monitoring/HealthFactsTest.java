@@ -3,7 +3,7 @@ package io.lograft.broker.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.api.ClusterFixture;
-import io.lograft.broker.app.config.MetadataConfig;
+import io.lograft.broker.app.config.MetadataQuorumConfig;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
@@ -52,7 +52,7 @@ class HealthFactsTest {
     /** Kafka's files for a dynamic quorum name addresses, and no broker ids. */
     @Test
     void anAddressWithoutAnIdIsNoMissingVoter() {
-        List<BrokerId> unknown = List.of(MetadataConfig.UNKNOWN_VOTER);
+        List<BrokerId> unknown = List.of(MetadataQuorumConfig.UNKNOWN_VOTER);
         assertThat(shortage(unknown, ids(1)).missingCount()).isZero();
         assertThat(shortage(unknown, ids(1, 2, 3)).missingCount()).isZero();
         assertThat(shortage(unknown, ids(1, 3))).isEqualTo(new VoterShortage(3, 1, ids()));
@@ -69,19 +69,19 @@ class HealthFactsTest {
     void aLeaderWithoutAKafkaListenerIsUnreachableIfOthersHaveOne() {
         announce(1, "a");
         announce(2, "b");
-        assertThat(UnreachableLeaderFinder.of(cluster.image()))
+        assertThat(KafkaUnreachableLeaderFinder.of(cluster.image()))
                 .as("broker 3 leads nothing")
                 .isEmpty();
         cluster.topic("orders", 3);
-        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEqualTo(ids(3));
+        assertThat(KafkaUnreachableLeaderFinder.of(cluster.image())).isEqualTo(ids(3));
         announce(3, "c");
-        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEmpty();
+        assertThat(KafkaUnreachableLeaderFinder.of(cluster.image())).isEmpty();
     }
 
     @Test
     void aClusterWithoutKafkaListenersHasNoUnreachableLeader() {
         cluster.topic("orders", 3);
-        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEmpty();
+        assertThat(KafkaUnreachableLeaderFinder.of(cluster.image())).isEmpty();
     }
 
     @Test
@@ -90,7 +90,7 @@ class HealthFactsTest {
         announce(1, "localhost");
         announce(2, "localhost");
         announce(3, "localhost", "c");
-        assertThat(UnreachableLeaderFinder.of(cluster.image())).isEqualTo(ids(1, 2));
+        assertThat(KafkaUnreachableLeaderFinder.of(cluster.image())).isEqualTo(ids(1, 2));
     }
 
     @Test

@@ -6,8 +6,8 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
 
 /**
- * An action that the {@link Balancer} requests, such as moving replicas or changing voters. A failed action needs no
- * handling: the balancer's next periodic round sees the unchanged cluster, and plans again.
+ * An action that the {@link ClusterBalancer} requests, such as moving replicas or changing voters. A failed action
+ * needs no handling: the balancer's next periodic round sees the unchanged cluster, and plans again.
  */
 public sealed interface BalanceEffect {
     /** A change of the metadata. */

@@ -41,7 +41,7 @@ public final class BalancePlanner {
     }
 
     /** Plans a rebalance for a cluster whose controller cannot do that, from what its brokers have told a client. */
-    public static List<PlannedMove> rebalance(ClusterImage image, Map<BrokerId, BrokerReport> reports) {
+    public static List<PlannedMove> rebalance(ClusterImage image, Map<BrokerId, BrokerLoadReport> reports) {
         BalancerObservations memory = new BalancerObservations(0);
         reports.forEach((broker, report) -> memory.reported(broker, report, 0));
         return rebalance(new PlannerInput(image, OF_A_COMMAND, memory, 0), 0);
@@ -50,7 +50,7 @@ public final class BalancePlanner {
     /** All moves that spread replicas over the racks, and even out bytes, traffic, replicas and then leaders. */
     static List<PlannedMove> rebalance(PlannerInput input, long throttleBytesPerSecond) {
         PlannedClusterLayout layout = new PlannedClusterLayout(input, PlannedClusterLayout.MoveLimit.ALL_AT_ONCE);
-        RackRepair.plan(layout, MoveReason.REBALANCE);
+        RackSpreadPlanner.plan(layout, MoveReason.REBALANCE);
         BrokerLoadEqualizer equalizer = new BrokerLoadEqualizer(
                 layout, MoveReason.REBALANCE, layout.receivers(), BrokerLoadEqualizer.MoveFilter.ANY);
         equalizer.levelReplicas();
@@ -64,14 +64,14 @@ public final class BalancePlanner {
     /** One round of the controller. The more urgent steps come first, and use up the brokers' room for copies. */
     static PlannedClusterLayout round(PlannerInput input, PlannedClusterLayout.MoveLimit moveLimit) {
         PlannedClusterLayout layout = new PlannedClusterLayout(input, moveLimit);
-        ReplicaHealing.plan(layout);
+        ReplicaReplacementPlanner.plan(layout);
         if (!input.settings().mode().heals() || input.isInGracePeriod()) {
             return layout;
         }
         FullDiskMovePlanner.plan(layout);
         if (!NetworkOutageDetector.isOutage(layout)) {
-            RackRepair.plan(layout, MoveReason.RACKS);
-            LoadRebalance.plan(layout);
+            RackSpreadPlanner.plan(layout, MoveReason.RACKS);
+            LoadRebalancePlanner.plan(layout);
         }
         return layout;
     }

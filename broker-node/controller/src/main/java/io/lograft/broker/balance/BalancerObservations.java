@@ -24,9 +24,9 @@ final class BalancerObservations {
     static final long COOLDOWN_MS = 60 * 60_000;
 
     private final long beganMs;
-    private final Map<BrokerId, BrokerReport> reports = new HashMap<>();
+    private final Map<BrokerId, BrokerLoadReport> reports = new HashMap<>();
     private final Map<BrokerId, Long> reportedMs = new HashMap<>();
-    private final Map<PartitionId, BrokerReport.Rates> averages = new HashMap<>();
+    private final Map<PartitionId, BrokerLoadReport.Rates> averages = new HashMap<>();
     private final Map<BrokerId, Presence> presences = new HashMap<>();
     private final Map<PartitionId, Long> movedMs = new HashMap<>();
     private final Set<DirectoryId> relieved = new HashSet<>();
@@ -44,7 +44,7 @@ final class BalancerObservations {
         return beganMs;
     }
 
-    void reported(BrokerId broker, BrokerReport report, long nowMs) {
+    void reported(BrokerId broker, BrokerLoadReport report, long nowMs) {
         reports.put(broker, report);
         Long beforeMs = reportedMs.put(broker, nowMs);
         double passedMs = beforeMs == null ? 0 : Math.max(0, nowMs - beforeMs);
@@ -54,7 +54,7 @@ final class BalancerObservations {
                 .forEach((partition, rates) -> averages.merge(
                         partition,
                         rates,
-                        (average, now) -> new BrokerReport.Rates(
+                        (average, now) -> new BrokerLoadReport.Rates(
                                 average.written() + weight * (now.written() - average.written()),
                                 average.read() + weight * (now.read() - average.read()))));
     }
@@ -76,12 +76,12 @@ final class BalancerObservations {
         }
     }
 
-    BrokerReport report(BrokerId broker) {
-        return reports.getOrDefault(broker, BrokerReport.NONE);
+    BrokerLoadReport report(BrokerId broker) {
+        return reports.getOrDefault(broker, BrokerLoadReport.NONE);
     }
 
-    BrokerReport.Rates averageRates(PartitionId partition) {
-        return averages.getOrDefault(partition, BrokerReport.Rates.NONE);
+    BrokerLoadReport.Rates averageRates(PartitionId partition) {
+        return averages.getOrDefault(partition, BrokerLoadReport.Rates.NONE);
     }
 
     /** Since when the broker has been available, or has not been. */

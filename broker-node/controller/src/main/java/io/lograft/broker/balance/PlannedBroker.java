@@ -19,7 +19,7 @@ final class PlannedBroker {
 
     private final BrokerImage image;
     private final String rack;
-    private final BrokerReport report;
+    private final BrokerLoadReport report;
     private final List<PlannedDisk> disks = new ArrayList<>();
     private final boolean acceptsReplicas;
     private BrokerLoad replicas = BrokerLoad.NONE;
@@ -58,7 +58,7 @@ final class PlannedBroker {
         return rack;
     }
 
-    BrokerReport report() {
+    BrokerLoadReport report() {
         return report;
     }
 
@@ -93,7 +93,7 @@ final class PlannedBroker {
 
     /** The size of its replica at its last report; 0 if it had none. */
     long reportedBytes(PartitionId partition) {
-        for (BrokerReport.Disk disk : report.disks()) {
+        for (BrokerLoadReport.Disk disk : report.disks()) {
             Long bytes = disk.replicaBytes().get(partition);
             if (bytes != null) {
                 return bytes;

@@ -17,10 +17,10 @@ final class PlannedDisk {
 
     /** A directory without a report. */
     PlannedDisk(DirectoryId id) {
-        this(new BrokerReport.Disk(id, 0, 0, Map.of()));
+        this(new BrokerLoadReport.Disk(id, 0, 0, Map.of()));
     }
 
-    PlannedDisk(BrokerReport.Disk report) {
+    PlannedDisk(BrokerLoadReport.Disk report) {
         id = report.id();
         totalBytes = report.totalBytes();
         replicaBytes = report.replicaBytes().values().stream()

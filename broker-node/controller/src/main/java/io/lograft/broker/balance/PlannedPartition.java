@@ -80,7 +80,7 @@ final class PlannedPartition {
             reason = move.reason();
             throttleBytesPerSecond = move.throttleBytesPerSecond();
         });
-        BrokerReport.Rates rates = memory.averageRates(id);
+        BrokerLoadReport.Rates rates = memory.averageRates(id);
         sizeBytes = largest;
         asReplica = new BrokerLoad((double) sizeBytes, rates.written(), 1);
         asLeadership = new BrokerLoad(0, rates.written() + rates.read(), 1);

@@ -79,10 +79,10 @@ final class BootstrapClusterFinder {
     Result search() {
         Set<Integer> raftPorts = addresses.stream().map(VoterAddress::raftPort).collect(Collectors.toSet());
         SortedSet<String> unsure = new TreeSet<>();
-        Set<String> asked = new TreeSet<>(Set.of(grpc(self), raft(self)));
+        Set<String> requested = new TreeSet<>(Set.of(grpc(self), raft(self)));
         boolean isFresh = addresses.stream().allMatch(address -> raft(address).equals(raft(self)));
         for (VoterAddress address : addresses) {
-            if (asked.add(grpc(address))) {
+            if (requested.add(grpc(address))) {
                 Result response = prober.queryBroker(address);
                 // A gRPC port may be a guess, so the broker there may belong to another cluster on the same host.
                 if (response instanceof Result.Found found
@@ -95,7 +95,7 @@ final class BootstrapClusterFinder {
                     unsure.addAll(silent.addresses());
                 }
             }
-            if (asked.add(raft(address)) && prober.mayHaveVoter(address)) {
+            if (requested.add(raft(address)) && prober.mayHaveVoter(address)) {
                 unsure.add(raft(address));
             }
         }

@@ -37,7 +37,7 @@ final class BrokerHealthRuntime {
     /** The brokers whose verdicts are being committed. */
     private final Set<BrokerId> pending = new HashSet<>();
 
-    private BrokerHealthEvaluator judge;
+    private BrokerHealthEvaluator evaluator;
     private long mayResignMs = Long.MIN_VALUE;
 
     BrokerHealthRuntime(BrokerId self, EventLoop loop, ControllerRuntime controller, long sessionTimeoutMs) {
@@ -54,7 +54,7 @@ final class BrokerHealthRuntime {
             ClusterImage image = controller.image();
             if (controller.isController() && image.supports(Feature.BROKER_HEALTH)) {
                 image.broker(self).ifPresent(own -> report(own.ref(), ownVitals.get()));
-                carryOut(judge.evaluate(
+                carryOut(evaluator.evaluate(
                         image,
                         settings.apply(image),
                         loop.clock().nowMs(),
@@ -64,7 +64,7 @@ final class BrokerHealthRuntime {
     }
 
     void beginTerm() {
-        judge = new BrokerHealthEvaluator(self, sessionTimeoutMs);
+        evaluator = new BrokerHealthEvaluator(self, sessionTimeoutMs);
         pending.clear();
     }
 
@@ -81,7 +81,7 @@ final class BrokerHealthRuntime {
                 .toList();
         List<BrokerId> unreachable =
                 message.getUnreachableList().stream().map(BrokerId::new).toList();
-        judge.report(
+        evaluator.report(
                 broker,
                 new BrokerHealthSample(disks, message.getStalledLoopMs(), unreachable),
                 loop.clock().nowMs());

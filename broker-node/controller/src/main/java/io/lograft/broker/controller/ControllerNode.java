@@ -5,7 +5,7 @@ import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TimeLimitedRunner;
 import io.lograft.broker.health.HealthSettings;
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.MetadataCommand;
@@ -59,7 +59,7 @@ public final class ControllerNode implements AutoCloseable {
     private final BrokerId self;
     private final QuorumConfig config;
     private final GrpcTransport transport;
-    private final LocalBrokerInfo facts;
+    private final LocalBrokerInfo localBroker;
     private final EventLoop loop;
     private final BlockingTaskPool starter;
     private final Consumer<Throwable> fatal;
@@ -81,7 +81,7 @@ public final class ControllerNode implements AutoCloseable {
     private volatile String formationBlockedReason = "";
 
     /** The kind of {@link #formationBlockedReason}, valid while that is not empty. */
-    private volatile Set<StartupWait> waits = Set.of();
+    private volatile Set<StartupWaitReason> waits = Set.of();
     /** This directory was a voter's while this process ran. */
     private volatile boolean hasVoted;
 
@@ -94,7 +94,7 @@ public final class ControllerNode implements AutoCloseable {
      * Creates the node, which does not vote before {@link #start}.
      *
      * @param channels the channels to other brokers
-     * @param facts information about this process
+     * @param localBroker information about this process
      * @param fatal called when the quorum fails; expected to end the process
      */
     public ControllerNode(
@@ -102,12 +102,12 @@ public final class ControllerNode implements AutoCloseable {
             ControllerSettings settings,
             GrpcTransport transport,
             PeerChannels channels,
-            LocalBrokerInfo facts,
+            LocalBrokerInfo localBroker,
             Consumer<Throwable> fatal) {
         this.self = config.self().broker();
         this.config = config;
         this.transport = transport;
-        this.facts = facts;
+        this.localBroker = localBroker;
         this.fatal = fatal;
         this.loop = new EventLoop("controller", io.lograft.broker.concurrent.Clock.SYSTEM, 10_000, fatal);
         this.starter = new BlockingTaskPool("quorum-start", 1, fatal);
@@ -118,8 +118,8 @@ public final class ControllerNode implements AutoCloseable {
         this.announcer = new VoterStatusAnnouncer(loop, runtime::broadcast);
         runtime.greetWith(announcer::greeting);
         BrokerSessionRegistrar registrations = new BrokerSessionRegistrar(runtime, loop, probe, this::submit);
-        this.service = new ControllerServiceApi(self, loop, runtime, registrations, new LocalNodeInfo(facts));
-        VoterChanges changes = new VoterChanges(self, loop, channels::channelTo, runtime::image);
+        this.service = new ControllerServiceApi(self, loop, runtime, registrations, new LocalNodeInfo(localBroker));
+        VoterChangeExecutor changes = new VoterChangeExecutor(self, loop, channels::channelTo, runtime::image);
         this.quorumService = new QuorumServiceApi(self, loop, changes, announcer, this::running, this::prepare);
     }
 
@@ -141,8 +141,8 @@ public final class ControllerNode implements AutoCloseable {
                 : running.submit(command);
     }
 
-    private Optional<RatisQuorum> running() {
-        return quorum().map(RatisQuorum::new);
+    private Optional<MetadataQuorumAdapter> running() {
+        return quorum().map(MetadataQuorumAdapter::new);
     }
 
     /** This broker's part in the quorum, for the service. */
@@ -159,7 +159,7 @@ public final class ControllerNode implements AutoCloseable {
         }
 
         @Override
-        public Optional<RatisQuorum> quorum() {
+        public Optional<MetadataQuorumAdapter> quorum() {
             return running();
         }
 
@@ -240,7 +240,7 @@ public final class ControllerNode implements AutoCloseable {
     }
 
     /** Returns what {@link #formationBlockedReason} describes, for programs. */
-    public Set<StartupWait> startupWaits() {
+    public Set<StartupWaitReason> startupWaits() {
         return formationBlockedReason.isEmpty() ? Set.of() : waits;
     }
 
@@ -337,8 +337,8 @@ public final class ControllerNode implements AutoCloseable {
         BootstrapClusterFinder search = new BootstrapClusterFinder(
                 config.self(), bootstrap.addresses(), new BootstrapClusterFinder.OverNetwork(transport, self));
         // A broker whose logs belong to a cluster would be refused by any that it founded.
-        boolean mayFound =
-                config.isConfiguredVoter() && facts.identity().getClusterId().isEmpty();
+        boolean mayFound = config.isConfiguredVoter()
+                && localBroker.identity().getClusterId().isEmpty();
         while (!isClosed && announced.voters().isEmpty()) {
             BootstrapClusterFinder.Result result = search.search();
             if (result instanceof BootstrapClusterFinder.Result.Found cluster) {
@@ -364,8 +364,8 @@ public final class ControllerNode implements AutoCloseable {
 
     private void waitsFor(BootstrapClusterFinder.Result result) {
         boolean isAlone = !(result instanceof BootstrapClusterFinder.Result.Unsure)
-                && facts.identity().getClusterId().isEmpty();
-        waits = isAlone ? Set.of(StartupWait.SECOND_BROKER) : Set.of();
+                && localBroker.identity().getClusterId().isEmpty();
+        waits = isAlone ? Set.of(StartupWaitReason.SECOND_BROKER) : Set.of();
         String reason = result instanceof BootstrapClusterFinder.Result.Unsure silent
                 ? "a cluster may run at " + silent.addresses() + "; waiting for its voters, so as not to found a second"
                         + " one. If a broker there has its own gRPC port, write its address as HOST:PORT/GRPC_PORT"
@@ -384,7 +384,7 @@ public final class ControllerNode implements AutoCloseable {
         try {
             Optional<List<Voter>> formation = directory.formation();
             if (formation.isEmpty()) {
-                waits = Set.of(StartupWait.ALL_VOTERS);
+                waits = Set.of(StartupWaitReason.ALL_VOTERS);
                 switch (new QuorumFormationPoller(
                                 config, directory, transport, () -> isClosed, reason -> formationBlockedReason = reason)
                         .run()) {
@@ -410,7 +410,7 @@ public final class ControllerNode implements AutoCloseable {
         formationBlockedReason = "";
         MetadataQuorum started = MetadataQuorum.start(
                 config, directory, formation, new MetadataQuorum.Listeners(runtime, new Leadership(), fatal));
-        runtime.quorumStarted(new RatisQuorum(started));
+        runtime.quorumStarted(new MetadataQuorumAdapter(started));
         hasVoted = started.isMember();
         quorum = started;
         note = "";
@@ -477,7 +477,8 @@ public final class ControllerNode implements AutoCloseable {
     }
 
     private boolean isRemoved(MetadataQuorum running, VoterSet announcedVoters) {
-        return VoterRules.isRemoved(running.self(), hasVoted || running.isMember(), running.voters(), announcedVoters);
+        return VoterChangeValidator.isRemoved(
+                running.self(), hasVoted || running.isMember(), running.voters(), announcedVoters);
     }
 
     private void leave(MetadataQuorum running) {

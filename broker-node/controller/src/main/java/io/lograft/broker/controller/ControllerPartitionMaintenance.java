@@ -1,9 +1,9 @@
 package io.lograft.broker.controller;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.control.MissingReplicaPlanner;
+import io.lograft.metadata.command.PartitionElectionKind;
+import io.lograft.metadata.control.ReplicationFactorTopUpPlanner;
 import io.lograft.model.PartitionId;
 import java.util.List;
 
@@ -38,12 +38,12 @@ final class ControllerPartitionMaintenance {
         }
         List<PartitionId> partitions = leaders.nextStep(controller.image(), nowMs);
         if (!partitions.isEmpty()) {
-            controller.submitOrWarn(new MetadataCommand.ElectLeaders(partitions, ElectionKind.PREFERRED));
+            controller.submitOrWarn(new MetadataCommand.ElectLeaders(partitions, PartitionElectionKind.PREFERRED));
         }
     }
 
     private void addMissingReplicas() {
-        if (controller.isController() && MissingReplicaPlanner.isDue(controller.image())) {
+        if (controller.isController() && ReplicationFactorTopUpPlanner.isDue(controller.image())) {
             controller.submitOrWarn(new MetadataCommand.AddMissingReplicas());
         }
     }

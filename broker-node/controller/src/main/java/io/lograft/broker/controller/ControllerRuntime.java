@@ -58,7 +58,7 @@ final class ControllerRuntime implements MetadataCommitListener {
     private final MetadataVersionUpgrader versions = new MetadataVersionUpgrader(this);
     private volatile NavigableMap<BrokerId, Long> wrongClocks = new TreeMap<>();
     private Supplier<Optional<SessionResponse>> greeting = Optional::empty;
-    private volatile Quorum quorum;
+    private volatile MetadataQuorumAccess quorum;
     private ClusterImage image = ClusterImage.empty();
     private Optional<BrokerId> lastOtherLeader = Optional.empty();
     private boolean isController;
@@ -108,7 +108,7 @@ final class ControllerRuntime implements MetadataCommitListener {
     }
 
     /** The quorum runs from now on. Any thread. */
-    void quorumStarted(Quorum started) {
+    void quorumStarted(MetadataQuorumAccess started) {
         quorum = started;
     }
 
@@ -217,7 +217,7 @@ final class ControllerRuntime implements MetadataCommitListener {
             }
             return;
         }
-        Quorum voting = quorum;
+        MetadataQuorumAccess voting = quorum;
         if (voting != null) {
             Optional<BrokerId> leader = voting.leader().filter(id -> !id.equals(self));
             if (leader.isPresent()) {
@@ -227,7 +227,7 @@ final class ControllerRuntime implements MetadataCommitListener {
     }
 
     private boolean hasVoterResponded(BrokerId broker) {
-        Quorum voting = quorum;
+        MetadataQuorumAccess voting = quorum;
         return voting != null
                 && voting.isController()
                 && voting.status()
@@ -269,7 +269,7 @@ final class ControllerRuntime implements MetadataCommitListener {
 
     /** Transfers the controller role if other voters respond, but no broker reaches this controller. */
     private void resignIfUnreachable() {
-        Quorum voting = quorum;
+        MetadataQuorumAccess voting = quorum;
         boolean isLeading = isController && voting != null;
         boolean isReached =
                 !heartbeats.isHeldUp() && sessions.keySet().stream().anyMatch(broker -> !broker.equals(self));
@@ -294,7 +294,7 @@ final class ControllerRuntime implements MetadataCommitListener {
 
     /** Transfers the controller role to another voter, if there is one. */
     void resign(String reason) {
-        Quorum voting = quorum;
+        MetadataQuorumAccess voting = quorum;
         if (voting != null) {
             var unused = voting.transferLeadership(TRANSFER_TIMEOUT_MS);
             LOG.warn("handing over as the controller: {}", reason);
@@ -348,7 +348,7 @@ final class ControllerRuntime implements MetadataCommitListener {
 
     /** Returns the voters, or an empty list while the quorum is not running. */
     List<BrokerId> voters() {
-        Quorum voting = quorum;
+        MetadataQuorumAccess voting = quorum;
         return voting == null
                 ? List.of()
                 : voting.voters().addresses().stream().map(VoterAddress::broker).toList();

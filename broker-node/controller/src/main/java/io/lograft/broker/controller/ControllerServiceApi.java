@@ -45,7 +45,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
     interface NodeInfo {
         LocalBrokerInfo broker();
 
-        Optional<? extends Quorum> quorum();
+        Optional<? extends MetadataQuorumAccess> quorum();
 
         /** Returns true if this broker is a voter of the metadata quorum, or is about to become one. */
         boolean mayBecomeController();
@@ -159,7 +159,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
     @Override
     public void submit(SubmitRequest request, StreamObserver<SubmitResponse> response) {
-        Optional<? extends Quorum> voting = serving(request.getClusterId(), response);
+        Optional<? extends MetadataQuorumAccess> voting = serving(request.getClusterId(), response);
         if (voting.isEmpty()) {
             return;
         }
@@ -199,7 +199,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
      * Executes a command. Some need what only the controller knows: the versions of all brokers, or whether voters
      * accept a timestamp.
      */
-    private CompletableFuture<MetadataCommandReply> carryOut(MetadataCommand command, Quorum quorum) {
+    private CompletableFuture<MetadataCommandReply> carryOut(MetadataCommand command, MetadataQuorumAccess quorum) {
         long timeMs =
                 quorum.image().supports(Feature.TOPIC_GROWTH) ? loop.clock().wallMs() : 0;
         return switch (command) {
@@ -273,7 +273,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
     @Override
     public void barrier(BarrierRequest request, StreamObserver<BarrierResponse> response) {
-        Optional<? extends Quorum> voting = serving(request.getClusterId(), response);
+        Optional<? extends MetadataQuorumAccess> voting = serving(request.getClusterId(), response);
         if (voting.isEmpty()) {
             return;
         }
@@ -294,8 +294,8 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
      * Returns the quorum if this broker is the controller of the caller's cluster. Otherwise refuses the call and
      * returns empty.
      */
-    private Optional<? extends Quorum> serving(String clusterId, StreamObserver<?> response) {
-        Optional<? extends Quorum> voting = node.quorum().filter(Quorum::isController);
+    private Optional<? extends MetadataQuorumAccess> serving(String clusterId, StreamObserver<?> response) {
+        Optional<? extends MetadataQuorumAccess> voting = node.quorum().filter(MetadataQuorumAccess::isController);
         if (voting.isEmpty()) {
             GrpcUnaryResponder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
             return voting;
@@ -313,7 +313,8 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
     @Override
     public void findController(FindControllerRequest request, StreamObserver<FindControllerResponse> response) {
-        boolean isController = node.quorum().filter(Quorum::isController).isPresent();
+        boolean isController =
+                node.quorum().filter(MetadataQuorumAccess::isController).isPresent();
         boolean isWaiting = !isController
                 && request.getWaitMs() > 0
                 && node.mayBecomeController()

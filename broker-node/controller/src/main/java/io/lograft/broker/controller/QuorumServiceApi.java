@@ -35,17 +35,17 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
 
     private final BrokerId self;
     private final EventLoop loop;
-    private final VoterChanges changes;
+    private final VoterChangeExecutor changes;
     private final VoterStatusAnnouncer announcer;
-    private final Supplier<Optional<? extends Quorum>> quorum;
+    private final Supplier<Optional<? extends MetadataQuorumAccess>> quorum;
     private final VoterPreparation preparation;
 
     QuorumServiceApi(
             BrokerId self,
             EventLoop loop,
-            VoterChanges changes,
+            VoterChangeExecutor changes,
             VoterStatusAnnouncer announcer,
-            Supplier<Optional<? extends Quorum>> quorum,
+            Supplier<Optional<? extends MetadataQuorumAccess>> quorum,
             VoterPreparation preparation) {
         this.self = self;
         this.loop = loop;
@@ -63,7 +63,7 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
             GrpcUnaryResponder.refuse(response, ErrorCode.INVALID_REQUEST, "no broker has the id " + named);
             return;
         }
-        Optional<? extends Quorum> voting = quorum.get().filter(Quorum::isController);
+        Optional<? extends MetadataQuorumAccess> voting = quorum.get().filter(MetadataQuorumAccess::isController);
         if (voting.isEmpty()) {
             GrpcUnaryResponder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
             return;
@@ -83,10 +83,10 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         }
     }
 
-    private void start(Quorum voting, ChangeVotersRequest request, Consumer<MetadataCommandReply> done) {
+    private void start(MetadataQuorumAccess voting, ChangeVotersRequest request, Consumer<MetadataCommandReply> done) {
         long timeoutMs = Math.max(1, request.getTimeoutMs());
         Consumer<MetadataCommandReply> changed =
-                request.getIsRepeated() ? reply -> done.accept(VoterRules.ofRepeatedChange(reply)) : done;
+                request.getIsRepeated() ? reply -> done.accept(VoterChangeValidator.ofRepeatedChange(reply)) : done;
         switch (request.getChangeCase()) {
             case ADD -> {
                 BrokerId added = new BrokerId(request.getAdd());
@@ -108,7 +108,8 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         }
     }
 
-    private void respond(Quorum voting, MetadataCommandReply reply, StreamObserver<ChangeVotersResponse> response) {
+    private void respond(
+            MetadataQuorumAccess voting, MetadataCommandReply reply, StreamObserver<ChangeVotersResponse> response) {
         if (!reply.isOk()) {
             GrpcUnaryResponder.refuse(response, reply.error(), reply.message());
             return;

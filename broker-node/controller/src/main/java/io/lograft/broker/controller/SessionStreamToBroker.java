@@ -61,9 +61,9 @@ final class SessionStreamToBroker {
         metadataVersion = version;
     }
 
-    void registered(BrokerRef registration, SessionResponse.Registered answer) {
+    void registered(BrokerRef registration, SessionResponse.Registered response) {
         ref = registration;
-        send(SessionResponse.newBuilder().setRegistered(answer).build());
+        send(SessionResponse.newBuilder().setRegistered(response).build());
     }
 
     /** Sends the whole state, or nothing where the broker has it. */

@@ -63,20 +63,20 @@ public final class BrokerHealthEvaluator {
                 trackersOf(broker).values().forEach(each -> each.unobserved(nowMs));
             }
         }
-        BrokerSymptomDetector survey = new BrokerSymptomDetector(image, self, vitals, settings);
-        if (survey.isWidespread()) {
+        BrokerSymptomDetector detector = new BrokerSymptomDetector(image, self, vitals, settings);
+        if (detector.isWidespread()) {
             // The broker that is the last to recover from a shared stall is not the culprit.
             suspendedUntilMs = nowMs + settings.stallMs();
         }
         boolean isSuspended = nowMs < suspendedUntilMs;
-        Stage ifActing = isSuspended || survey.mayBeWidespread() ? Stage.WIDESPREAD : Stage.EXCLUDED;
+        Stage ifActing = isSuspended || detector.mayBeWidespread() ? Stage.WIDESPREAD : Stage.EXCLUDED;
         HealthVerdictTracker.Round round = new HealthVerdictTracker.Round(
                 settings.acts() ? ifActing : Stage.ADVISED, settings.probationMs(), nowMs, wallMs);
 
         List<MetadataCommand.JudgeBroker> changes = new ArrayList<>();
         for (BrokerId id : vitals.keySet()) {
             BrokerImage broker = image.brokers().get(id);
-            List<HealthVerdict> verdicts = verdicts(broker, survey.symptoms(id), round);
+            List<HealthVerdict> verdicts = verdicts(broker, detector.symptoms(id), round);
             if (!verdicts.equals(broker.verdicts())) {
                 changes.add(new MetadataCommand.JudgeBroker(broker.ref(), verdicts));
             }

@@ -143,7 +143,7 @@ final class BalanceSimulationTest {
     @Test
     void aHundredBrokersWithAHundredThousandPartitionsArePlanned() {
         ClusterImage image = largeCluster();
-        Balancer balancer = new Balancer(0);
+        ClusterBalancer balancer = new ClusterBalancer(0);
         BalanceSettings settings = new BalanceSettings(Mode.HEAL, 1_000, 80, 50_000_000);
         reports(image).forEach((broker, report) -> balancer.reported(broker, report, 0));
         assertThat(moves(balancer, image, settings, 1, "nothing")).isEmpty();
@@ -177,10 +177,10 @@ final class BalanceSimulationTest {
     }
 
     private static List<PlannedMove> moves(
-            Balancer balancer, ClusterImage image, BalanceSettings settings, long nowMs, String what) {
+            ClusterBalancer balancer, ClusterImage image, BalanceSettings settings, long nowMs, String what) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long beforeNs = threads.getCurrentThreadCpuTime();
-        Balancer.Round round = balancer.decide(image, List.of(), settings, nowMs);
+        ClusterBalancer.Round round = balancer.decide(image, List.of(), settings, nowMs);
         System.out.println("the plan for " + what + " took "
                 + (threads.getCurrentThreadCpuTime() - beforeNs) / 1_000_000 + " ms of CPU time");
         return round.effects().stream()
@@ -233,7 +233,7 @@ final class BalanceSimulationTest {
         return ClusterImage.empty().apply(1, records);
     }
 
-    private static Map<BrokerId, BrokerReport> reports(ClusterImage image) {
+    private static Map<BrokerId, BrokerLoadReport> reports(ClusterImage image) {
         Map<BrokerId, Map<PartitionId, Long>> sizes = new HashMap<>();
         image.brokers().keySet().forEach(broker -> sizes.put(broker, new HashMap<>()));
         image.topics()
@@ -244,11 +244,11 @@ final class BalanceSimulationTest {
                                         .put(
                                                 new PartitionId(topic.id(), partition.partition()),
                                                 GB / 10 + partition.partition() * 1_000_000L))));
-        Map<BrokerId, BrokerReport> reports = new HashMap<>();
+        Map<BrokerId, BrokerLoadReport> reports = new HashMap<>();
         sizes.forEach((broker, held) -> reports.put(
                 broker,
-                new BrokerReport(
-                        List.of(new BrokerReport.Disk(
+                new BrokerLoadReport(
+                        List.of(new BrokerLoadReport.Disk(
                                 directory(broker),
                                 1_000 * GB,
                                 1_000 * GB

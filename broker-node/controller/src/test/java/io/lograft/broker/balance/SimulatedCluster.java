@@ -45,8 +45,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster in virtual time, with the real {@link Balancer} and the real rules of the metadata. Brokers only have disks,
- * copy at the default rate, and report. Every command is checked:
+ * A cluster in virtual time, with the real {@link ClusterBalancer} and the real rules of the metadata. Brokers only
+ * have disks, copy at the default rate, and report. Every command is checked:
  *
  * <ul>
  *   <li>No move begins that takes a disk past its limit.
@@ -77,7 +77,7 @@ final class SimulatedCluster {
     private long nowMs = 1_800_000_000_000L;
     private long reportPeriodMs = TICK_MS;
     private double lossShare;
-    private Balancer balancer;
+    private ClusterBalancer balancer;
     private BalanceStatus status;
 
     /** Has a broker with one disk of 1,000 GB for each letter, which names its rack. A dash is no rack. */
@@ -137,7 +137,8 @@ final class SimulatedCluster {
     }
 
     void electController() {
-        balancer = new Balancer(mistake == BalanceMistake.NEW_CONTROLLER_DOES_NOT_LISTEN ? nowMs - 2 * MINUTE : nowMs);
+        balancer = new ClusterBalancer(
+                mistake == BalanceMistake.NEW_CONTROLLER_DOES_NOT_LISTEN ? nowMs - 2 * MINUTE : nowMs);
     }
 
     /** Time passes without a controller. */
@@ -204,7 +205,7 @@ final class SimulatedCluster {
 
     void rebalance() {
         report();
-        Balancer.commands(balancer.rebalance(image, settings, 0, nowMs)).forEach(this::submit);
+        ClusterBalancer.commands(balancer.rebalance(image, settings, 0, nowMs)).forEach(this::submit);
     }
 
     MetadataCommandReply submit(MetadataCommand command) {
@@ -283,32 +284,33 @@ final class SimulatedCluster {
 
     private void report() {
         for (BrokerId broker : live()) {
-            Map<PartitionId, BrokerReport.Rates> led = new HashMap<>();
+            Map<PartitionId, BrokerLoadReport.Rates> led = new HashMap<>();
             // Rates wander by a fifth in both directions.
             partitions(one -> one.isLedBy(broker))
                     .forEach(id -> led.put(
-                            id, new BrokerReport.Rates(rates.get(id) * random.nextDouble(0.8, 1.2), rates.get(id))));
+                            id,
+                            new BrokerLoadReport.Rates(rates.get(id) * random.nextDouble(0.8, 1.2), rates.get(id))));
             balancer.reported(
                     broker,
-                    new BrokerReport(
+                    new BrokerLoadReport(
                             disks.get(broker).report().stream().map(this::shown).toList(), led, false),
                     nowMs);
         }
     }
 
-    private BrokerReport.Disk shown(BrokerReport.Disk disk) {
+    private BrokerLoadReport.Disk shown(BrokerLoadReport.Disk disk) {
         if (mistake == BalanceMistake.TWO_PLANNERS && nowMs % MINUTE == 0) {
-            return new BrokerReport.Disk(disk.id(), disk.totalBytes(), disk.totalBytes(), disk.replicaBytes());
+            return new BrokerLoadReport.Disk(disk.id(), disk.totalBytes(), disk.totalBytes(), disk.replicaBytes());
         }
         if (mistake == BalanceMistake.MOVES_UNDER_WAY_ARE_NOT_COUNTED
                 && disk.replicaBytes().isEmpty()) {
-            return new BrokerReport.Disk(disk.id(), disk.totalBytes(), disk.usableBytes(), sizes);
+            return new BrokerLoadReport.Disk(disk.id(), disk.totalBytes(), disk.usableBytes(), sizes);
         }
         return disk;
     }
 
     private void round() {
-        Balancer.Round round = balancer.decide(mistake.shown(image), List.copyOf(voters), settings, nowMs);
+        ClusterBalancer.Round round = balancer.decide(mistake.shown(image), List.copyOf(voters), settings, nowMs);
         status = round.status();
         checkExplained();
         if (mistake == BalanceMistake.MAINTENANCE_STOPS_EVERYTHING

@@ -72,9 +72,9 @@ final class SimulatedDisks {
         replicas.values().forEach(held -> held.keySet().removeIf(isKept.negate()));
     }
 
-    List<BrokerReport.Disk> report() {
+    List<BrokerLoadReport.Disk> report() {
         return ids().stream()
-                .map(disk -> new BrokerReport.Disk(
+                .map(disk -> new BrokerLoadReport.Disk(
                         disk, totalBytes(disk), totalBytes(disk) - usedBytes(disk), Map.copyOf(replicas.get(disk))))
                 .toList();
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * 2 has no vote yet. What is wanted of it is done at once, commands by the real rules of the metadata; one thing fails that
  * Raft may fail in, too: a hand-over.
  */
-final class FuzzedQuorum implements Quorum {
+final class FuzzedQuorum implements MetadataQuorumAccess {
     private static final long COMMITTED = 1_000;
     private static final List<Voter> FORMATION = List.of(voter(1), voter(3), voter(4));
 

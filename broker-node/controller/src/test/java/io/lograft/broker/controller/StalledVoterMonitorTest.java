@@ -130,7 +130,12 @@ final class StalledVoterMonitorTest {
         committed = 102;
         looks(14_000, 24_000, true);
         assertThat(seen)
-                .containsExactly("10000 Alarm", "10000 TransferLeadership", "13000 Recovered", "23000 Alarm", "23000 TransferLeadership");
+                .containsExactly(
+                        "10000 Alarm",
+                        "10000 TransferLeadership",
+                        "13000 Recovered",
+                        "23000 Alarm",
+                        "23000 TransferLeadership");
     }
 
     @Test

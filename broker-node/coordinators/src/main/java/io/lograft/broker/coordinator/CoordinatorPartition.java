@@ -1,9 +1,9 @@
 package io.lograft.broker.coordinator;
 
 import io.lograft.broker.log.LogReadResult;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.io.IOException;
 
 /**
@@ -15,25 +15,25 @@ public interface CoordinatorPartition {
     String name();
 
     /** The replica's current state. */
-    ReplicaReadView view();
+    ReplicaReadBounds view();
 
     /** The offset that the next record gets. */
     long logEndOffset();
 
-    /** Reads whole committed batches from an offset, possibly from disk. See {@link PartitionRuntime#read}. */
+    /** Reads whole committed batches from an offset, possibly from disk. See {@link ReplicaRuntime#read}. */
     LogReadResult read(long offset, int maxBytes, long endOffset) throws IOException;
 
     /**
      * Submits a batch for appending. Returns false and drops the batch if the replica's loop is overloaded. See
-     * {@link PartitionRuntime#produce}.
+     * {@link ReplicaRuntime#produce}.
      */
     boolean produce(ProduceBatchRequest work);
 
-    /** Reports a failed read if the cause is damage to the replica's files. See {@link PartitionRuntime#readFailed}. */
+    /** Reports a failed read if the cause is damage to the replica's files. See {@link ReplicaRuntime#readFailed}. */
     void readFailed(IOException failed);
 
     /** Adapts a local replica. */
-    static CoordinatorPartition of(PartitionRuntime replica) {
+    static CoordinatorPartition of(ReplicaRuntime replica) {
         return new CoordinatorPartition() {
             @Override
             public String name() {
@@ -41,7 +41,7 @@ public interface CoordinatorPartition {
             }
 
             @Override
-            public ReplicaReadView view() {
+            public ReplicaReadBounds view() {
                 return replica.view();
             }
 

@@ -2,8 +2,8 @@ package io.lograft.broker.coordinator;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * @param <Q> the request type
  * @param <A> the response type
  */
-public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> implements PartitionRegistry.Watcher {
+public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> implements LocalReplicaRegistry.Watcher {
     private static final long COLLECT_WITHIN_MS = 5_000;
 
     /** Creates an empty core for a partition. */
@@ -46,7 +46,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
     public record Snapshot<T>(int partition, int leaderEpoch, Collection<T> entries) {}
 
     /** A shard with the loop that it runs on and the replica that holds its state. */
-    private record Hosted<S>(S shard, EventLoop loop, PartitionRuntime partition) {}
+    private record Hosted<S>(S shard, EventLoop loop, ReplicaRuntime partition) {}
 
     private final CoordinatorKind<Q, A> kind;
     private final CoreFactory<C, A> cores;
@@ -74,7 +74,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
     }
 
     @Override
-    public void added(PartitionRuntime partition) {
+    public void added(ReplicaRuntime partition) {
         if (partition.internalTopic().equals(Optional.of(kind.topic()))) {
             int number = partition.id().partition();
             EventLoop loop = loops.loopForKey(number);
@@ -90,7 +90,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
     }
 
     @Override
-    public void removed(PartitionRuntime partition) {
+    public void removed(ReplicaRuntime partition) {
         var hosted = shards.get(partition.id());
         if (hosted != null && hosted.partition() == partition) {
             shards.remove(partition.id(), hosted);

@@ -1,6 +1,6 @@
 package io.lograft.broker.coordinator;
 
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -101,7 +101,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     }
 
     private void checkPartition() {
-        ReplicaReadView view = partition.view();
+        ReplicaReadBounds view = partition.view();
         if (!view.isLeader()) {
             if (state != State.FOLLOWING) {
                 LOG.info("{}: no longer coordinates {}", partition.name(), contents());

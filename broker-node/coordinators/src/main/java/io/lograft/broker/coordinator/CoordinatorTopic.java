@@ -1,6 +1,6 @@
 package io.lograft.broker.coordinator;
 
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
@@ -39,7 +39,7 @@ public final class CoordinatorTopic {
 
     private final InternalTopic topic;
     private final Supplier<ClusterImage> image;
-    private final CommandSubmitter controller;
+    private final MetadataCommandSubmitter controller;
     private final Settings settings;
     private final SecureRandom random = new SecureRandom();
 
@@ -52,7 +52,7 @@ public final class CoordinatorTopic {
 
     /** Uses {@code controller} to submit commands, and {@code image} to read this broker's latest metadata. */
     public CoordinatorTopic(
-            InternalTopic topic, Supplier<ClusterImage> image, CommandSubmitter controller, Settings settings) {
+            InternalTopic topic, Supplier<ClusterImage> image, MetadataCommandSubmitter controller, Settings settings) {
         this.topic = topic;
         this.image = image;
         this.controller = controller;

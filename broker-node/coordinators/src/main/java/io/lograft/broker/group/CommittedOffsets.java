@@ -115,7 +115,7 @@ final class CommittedOffsets {
     }
 
     /** The records that remove the offsets of deleted topics that cannot be restored, of all groups. */
-    List<GroupRecord> removalOfDeleted(TopicCatalog topics) {
+    List<GroupRecord> removalOfDeleted(GroupCoordinatorTopicView topics) {
         List<GroupRecord> records = new ArrayList<>();
         for (String groupId : groups()) {
             records.addAll(removalOf(
@@ -130,7 +130,7 @@ final class CommittedOffsets {
      * The records that lower offsets to where a restored topic continues, so that no new record is skipped. They are
      * lowered while the topic is deleted, or else by the first coordinator that sees it restored.
      */
-    List<GroupRecord> lowerOffsetsOfDeletedTopics(TopicCatalog topics) {
+    List<GroupRecord> lowerOffsetsOfDeletedTopics(GroupCoordinatorTopicView topics) {
         List<GroupRecord> records = new ArrayList<>();
         for (String groupId : groups()) {
             storedOffsets(groupId).forEach((partition, kept) -> {
@@ -144,7 +144,7 @@ final class CommittedOffsets {
         return records;
     }
 
-    static Offset lowered(Offset record, TopicCatalog topics) {
+    static Offset lowered(Offset record, GroupCoordinatorTopicView topics) {
         PartitionId partition = record.partition();
         return new Offset(record.groupId(), partition, record.committed().map(was -> {
             OptionalLong restoredEnd = topics.restoredEnd(partition, was.knownEpoch());

@@ -30,7 +30,8 @@ public final class ConsumerProtocolCodec {
     /** A partition, identified by its topic's name. */
     public record NamedPartition(String topic, int partition) {
         /** Resolves names to partition ids, and drops partitions that do not exist. */
-        public static SortedSet<PartitionId> resolve(Collection<NamedPartition> named, TopicCatalog topics) {
+        public static SortedSet<PartitionId> resolve(
+                Collection<NamedPartition> named, GroupCoordinatorTopicView topics) {
             SortedSet<PartitionId> partitions = new TreeSet<>();
             for (NamedPartition each : named) {
                 topics.find(each.topic())
@@ -92,10 +93,10 @@ public final class ConsumerProtocolCodec {
 
     /** Encodes the partitions that belong to these topics as an assignment of version 0, which every client reads. */
     public static OpaqueBytes encodeAssignment(
-            Collection<PartitionId> partitions, List<String> topicNames, TopicCatalog topics) {
+            Collection<PartitionId> partitions, List<String> topicNames, GroupCoordinatorTopicView topics) {
         Map<TopicId, List<PartitionId>> byTopic =
                 partitions.stream().collect(Collectors.groupingBy(PartitionId::topic));
-        List<TopicCatalog.Topic> assigned = topicNames.stream()
+        List<GroupCoordinatorTopicView.Topic> assigned = topicNames.stream()
                 .flatMap(name -> topics.find(name).stream())
                 .filter(topic -> byTopic.containsKey(topic.id()))
                 .toList();
@@ -104,7 +105,7 @@ public final class ConsumerProtocolCodec {
                 .sum();
         ByteBuffer fields = ByteBuffer.allocate(Short.BYTES + namesBytes + (partitions.size() + 2) * Integer.BYTES);
         fields.putShort((short) 0).putInt(assigned.size());
-        for (TopicCatalog.Topic topic : assigned) {
+        for (GroupCoordinatorTopicView.Topic topic : assigned) {
             byte[] name = utf8(topic);
             List<PartitionId> ofTopic = byTopic.get(topic.id());
             fields.putShort((short) name.length).put(name).putInt(ofTopic.size());
@@ -114,7 +115,7 @@ public final class ConsumerProtocolCodec {
         return OpaqueBytes.of(take(fields, fields.remaining()));
     }
 
-    private static byte[] utf8(TopicCatalog.Topic topic) {
+    private static byte[] utf8(GroupCoordinatorTopicView.Topic topic) {
         return topic.name().getBytes(StandardCharsets.UTF_8);
     }
 

@@ -46,7 +46,7 @@ public interface Group {
     Optional<GroupReply.Refused> refusalToCommit(CommitOffsets request, GroupRequest.OffsetCommit offset);
 
     /** Returns false if no member subscribes to this topic. */
-    boolean mayRead(TopicId topic, TopicCatalog topics);
+    boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics);
 
     /** The records that describe the group and its members as they are now; for a change of its protocol. */
     List<GroupRecord> snapshot(GroupContext context);

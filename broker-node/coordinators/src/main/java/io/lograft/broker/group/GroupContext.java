@@ -16,7 +16,7 @@ public interface GroupContext {
 
     GroupSettings settings();
 
-    TopicCatalog topics();
+    GroupCoordinatorTopicView topics();
 
     /** Replays the records, now, and has them appended as one batch. */
     void append(List<GroupRecord> records);

@@ -19,7 +19,7 @@ final class GroupDeletionHandler {
     private final PendingTransactionalOffsets pending;
     private final GroupOutputTopics outputs;
     private final GroupExpiry expiry;
-    private final GroupViews views;
+    private final GroupQueryHandler views;
 
     GroupDeletionHandler(
             Map<String, Group> groups,
@@ -27,7 +27,7 @@ final class GroupDeletionHandler {
             PendingTransactionalOffsets pending,
             GroupOutputTopics outputs,
             GroupExpiry expiry,
-            GroupViews views) {
+            GroupQueryHandler views) {
         this.groups = groups;
         this.offsets = offsets;
         this.pending = pending;

@@ -19,5 +19,5 @@ public sealed interface GroupEffect {
     record Reply(long requestId, GroupReply reply) implements GroupEffect {}
 
     /** Ask the transaction's coordinator whether it has ended, and if so bring its marker. Repeated while needed. */
-    record Resolve(String groupId, GroupTransaction transaction) implements GroupEffect {}
+    record Resolve(String groupId, OffsetCommitTransactionId transaction) implements GroupEffect {}
 }

@@ -18,7 +18,7 @@ public final class GroupMemberValidator {
 
     private GroupMemberValidator() {}
 
-    public static Optional<Refused> ofIdentity(MemberIdentity identity) {
+    public static Optional<Refused> ofIdentity(GroupMemberIdentity identity) {
         int length = identity.memberId().length();
         if (length == 0 || length > MEMBER_ID_LENGTH_MAX) {
             return invalid("a member id has 1 to " + MEMBER_ID_LENGTH_MAX + " characters, this one has " + length);

@@ -31,7 +31,7 @@ final class GroupOutputTopics {
     }
 
     /** The record for a commit that wrote to a new topic. It drops the topics that are gone for good. */
-    List<GroupRecord> addition(GroupRequest.EndTransaction marker, TopicCatalog topics) {
+    List<GroupRecord> addition(GroupRequest.EndTransaction marker, GroupCoordinatorTopicView topics) {
         if (!marker.isCommit()
                 || !topics.supports(Feature.OUTPUT_TOPICS)
                 || of(marker.groupId()).containsAll(marker.outputs())) {

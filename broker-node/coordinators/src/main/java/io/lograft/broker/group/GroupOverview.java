@@ -42,7 +42,7 @@ public record GroupOverview(
      *
      * @param sinceMs when the oldest of them was committed, by the wall clock
      */
-    public record Pending(GroupTransaction transaction, long sinceMs, List<PartitionId> partitions) {
+    public record Pending(OffsetCommitTransactionId transaction, long sinceMs, List<PartitionId> partitions) {
         public Pending {
             partitions = List.copyOf(partitions);
         }
@@ -71,7 +71,7 @@ public record GroupOverview(
      * @param target of consumer groups: the partitions that the member is to have in the end
      */
     public record Member(
-            MemberIdentity identity,
+            GroupMemberIdentity identity,
             int memberEpoch,
             long joinedAtMs,
             OpaqueBytes metadata,

@@ -173,7 +173,7 @@ final class GroupProtocolConverter {
         return Optional.of(records);
     }
 
-    private static ClassicMemberState downgraded(ConsumerMemberState member, TopicCatalog topics) {
+    private static ClassicMemberState downgraded(ConsumerMemberState member, GroupCoordinatorTopicView topics) {
         List<PartitionId> assigned = member.holdings().assigned().stream()
                 .map(HeldPartition::partition)
                 .toList();

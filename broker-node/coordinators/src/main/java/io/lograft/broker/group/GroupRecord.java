@@ -40,7 +40,11 @@ public sealed interface GroupRecord {
      * @param topics sorted, without repetition
      */
     record ShareMemberState(
-            MemberIdentity identity, List<String> topics, boolean readsAllPartitions, int sessionMs, long joinedAtMs) {
+            GroupMemberIdentity identity,
+            List<String> topics,
+            boolean readsAllPartitions,
+            int sessionMs,
+            long joinedAtMs) {
         public ShareMemberState {
             topics = topics.stream().distinct().sorted().toList();
         }
@@ -54,7 +58,7 @@ public sealed interface GroupRecord {
             implements GroupRecord {}
 
     /** The offset that counts if this transaction commits. */
-    record PendingCommit(GroupTransaction transaction, CommittedOffset offset) {}
+    record PendingCommit(OffsetCommitTransactionId transaction, CommittedOffset offset) {}
 
     /** The number of the last transaction of a producer whose marker has reached the group; empty forgets it. */
     record TransactionEnded(String groupId, long producerId, Optional<Integer> number) implements GroupRecord {}
@@ -116,7 +120,7 @@ public sealed interface GroupRecord {
      * @param consumerEpoch its member epoch if the group has just changed from the consumer protocol, else 0
      */
     record ClassicMemberState(
-            MemberIdentity identity,
+            GroupMemberIdentity identity,
             GroupMemberTimeouts timeouts,
             List<GroupRequest.Protocol> protocols,
             OpaqueBytes assignment,
@@ -127,7 +131,7 @@ public sealed interface GroupRecord {
         }
 
         public ClassicMemberState(
-                MemberIdentity identity,
+                GroupMemberIdentity identity,
                 GroupMemberTimeouts timeouts,
                 List<GroupRequest.Protocol> protocols,
                 OpaqueBytes assignment,
@@ -155,7 +159,7 @@ public sealed interface GroupRecord {
      * @param classicProtocols what a member of the classic protocol offered; empty for other members
      */
     record ConsumerMemberState(
-            MemberIdentity identity,
+            GroupMemberIdentity identity,
             GroupMemberTimeouts timeouts,
             Subscription subscription,
             int memberEpoch,
@@ -169,7 +173,7 @@ public sealed interface GroupRecord {
 
         /** A member of the consumer protocol. */
         public ConsumerMemberState(
-                MemberIdentity identity,
+                GroupMemberIdentity identity,
                 GroupMemberTimeouts timeouts,
                 Subscription subscription,
                 int memberEpoch,

@@ -18,7 +18,7 @@ public sealed interface GroupRequest {
      */
     record Join(
             String groupId,
-            MemberIdentity identity,
+            GroupMemberIdentity identity,
             GroupMemberTimeouts timeouts,
             String protocolType,
             List<Protocol> protocols,
@@ -30,7 +30,7 @@ public sealed interface GroupRequest {
 
         public Join(
                 String groupId,
-                MemberIdentity identity,
+                GroupMemberIdentity identity,
                 GroupMemberTimeouts timeouts,
                 String protocolType,
                 List<Protocol> protocols) {
@@ -88,7 +88,7 @@ public sealed interface GroupRequest {
      */
     record ConsumerHeartbeat(
             String groupId,
-            MemberIdentity identity,
+            GroupMemberIdentity identity,
             int memberEpoch,
             GroupMemberTimeouts timeouts,
             Subscription subscription,
@@ -118,7 +118,7 @@ public sealed interface GroupRequest {
         /** A heartbeat that leaves nothing out. */
         public ConsumerHeartbeat(
                 String groupId,
-                MemberIdentity identity,
+                GroupMemberIdentity identity,
                 int memberEpoch,
                 GroupMemberTimeouts timeouts,
                 Subscription subscription,
@@ -163,7 +163,7 @@ public sealed interface GroupRequest {
      * A commit that stays pending until its transaction ends. The transaction's coordinator must have admitted the group
      * to the transaction. A producer that names no member is accepted even while the group has members.
      */
-    record CommitInTransaction(CommitOffsets commit, GroupTransaction transaction) implements GroupRequest {
+    record CommitInTransaction(CommitOffsets commit, OffsetCommitTransactionId transaction) implements GroupRequest {
         @Override
         public String groupId() {
             return commit.groupId();
@@ -175,9 +175,9 @@ public sealed interface GroupRequest {
      *
      * @param outputs the topics that the transaction wrote to, as far as its coordinator still knows them
      */
-    record EndTransaction(String groupId, GroupTransaction transaction, boolean isCommit, Set<TopicId> outputs)
+    record EndTransaction(String groupId, OffsetCommitTransactionId transaction, boolean isCommit, Set<TopicId> outputs)
             implements GroupRequest {
-        public EndTransaction(String groupId, GroupTransaction transaction, boolean isCommit) {
+        public EndTransaction(String groupId, OffsetCommitTransactionId transaction, boolean isCommit) {
             this(groupId, transaction, isCommit, Set.of());
         }
     }
@@ -224,7 +224,7 @@ public sealed interface GroupRequest {
      */
     record ShareHeartbeat(
             String groupId,
-            MemberIdentity identity,
+            GroupMemberIdentity identity,
             int memberEpoch,
             Optional<List<String>> topics,
             boolean readsAllPartitions,

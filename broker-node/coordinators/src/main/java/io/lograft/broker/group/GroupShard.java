@@ -50,11 +50,11 @@ public final class GroupShard {
     private final DelayedOffsetRequests held = new DelayedOffsetRequests(pending);
     private final GroupMemberSizeEstimator memberSizes = new GroupMemberSizeEstimator();
     private final GroupExpiry expiry;
-    private final GroupMigration migration;
-    private final GroupViews views;
+    private final GroupProtocolMigration migration;
+    private final GroupQueryHandler views;
     private final GroupDeletionHandler deletions;
 
-    private TopicCatalog topics;
+    private GroupCoordinatorTopicView topics;
     private long pausedUntilMs = Long.MIN_VALUE;
 
     /** Creates empty groups of any kind. */
@@ -64,15 +64,18 @@ public final class GroupShard {
 
     /** Creates a shard without groups; {@code memberIds} makes a random member id out of a client's name. */
     public GroupShard(
-            GroupSettings settings, GroupFactory factory, TopicCatalog topics, UnaryOperator<String> memberIds) {
+            GroupSettings settings,
+            GroupFactory factory,
+            GroupCoordinatorTopicView topics,
+            UnaryOperator<String> memberIds) {
         this.settings = settings;
         this.factory = factory;
         this.topics = topics;
         this.memberIds = memberIds;
         this.expiry = new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets, pending);
         Map<String, Group> byId = Collections.unmodifiableMap(groups);
-        this.migration = new GroupMigration(byId, factory);
-        this.views = new GroupViews(byId, offsets, pending, outputs);
+        this.migration = new GroupProtocolMigration(byId, factory);
+        this.views = new GroupQueryHandler(byId, offsets, pending, outputs);
         this.deletions = new GroupDeletionHandler(byId, offsets, pending, outputs, expiry, views);
     }
 
@@ -329,7 +332,7 @@ public final class GroupShard {
     }
 
     /** Updates groups and offsets after topics or partitions were added or removed. */
-    public void topicsChanged(TopicCatalog now, Clocks clocks, List<GroupEffect> effects) {
+    public void topicsChanged(GroupCoordinatorTopicView now, Clocks clocks, List<GroupEffect> effects) {
         topics = now;
         CallContext context = new CallContext(clocks, effects);
         for (Group group : List.copyOf(groups.values())) {
@@ -436,7 +439,7 @@ public final class GroupShard {
         }
 
         @Override
-        public TopicCatalog topics() {
+        public GroupCoordinatorTopicView topics() {
             return topics;
         }
 

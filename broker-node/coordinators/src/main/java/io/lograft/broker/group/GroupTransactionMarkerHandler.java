@@ -52,7 +52,7 @@ final class GroupTransactionMarkerHandler {
     }
 
     /** Returns true if the group has seen this transaction's marker, or a later transaction of the same producer. */
-    boolean isOver(String groupId, GroupTransaction transaction) {
+    boolean isOver(String groupId, OffsetCommitTransactionId transaction) {
         return hasMarker(groupId, transaction)
                 || pending.of(groupId)
                         .map(Entry::transaction)
@@ -60,7 +60,7 @@ final class GroupTransactionMarkerHandler {
                                 && other.number() > transaction.number());
     }
 
-    private boolean hasMarker(String groupId, GroupTransaction transaction) {
+    private boolean hasMarker(String groupId, OffsetCommitTransactionId transaction) {
         Ended last = ended.get(new Key(groupId, transaction.producerId()));
         return last != null && last.number() >= transaction.number();
     }
@@ -71,7 +71,7 @@ final class GroupTransactionMarkerHandler {
      */
     List<GroupRecord> end(EndTransaction marker) {
         String groupId = marker.groupId();
-        GroupTransaction transaction = marker.transaction();
+        OffsetCommitTransactionId transaction = marker.transaction();
         if (hasMarker(groupId, transaction)) {
             return List.of();
         }

@@ -47,7 +47,7 @@ public final class JoinGroupValidator {
     }
 
     private static int longestName(Join request) {
-        MemberIdentity identity = request.identity();
+        GroupMemberIdentity identity = request.identity();
         int longest = request.protocols().stream()
                 .mapToInt(protocol -> protocol.name().length())
                 .max()

@@ -54,9 +54,9 @@ final class OffsetCommitHandler {
      * a member (KafkaJS and Java before 2.5 cannot), and it cannot wait for a rebalance or a newer epoch.
      */
     static GroupReply commit(
-            CommitInTransaction asked, Group group, GroupTransactionMarkerHandler markers, GroupContext context) {
-        CommitOffsets request = asked.commit();
-        GroupTransaction transaction = asked.transaction();
+            CommitInTransaction requested, Group group, GroupTransactionMarkerHandler markers, GroupContext context) {
+        CommitOffsets request = requested.commit();
+        OffsetCommitTransactionId transaction = requested.transaction();
         if (markers.isOver(request.groupId(), transaction)) {
             return new GroupReply.Refused(
                             ErrorCode.INVALID_REQUEST,

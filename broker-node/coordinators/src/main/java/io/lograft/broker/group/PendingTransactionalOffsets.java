@@ -29,7 +29,7 @@ final class PendingTransactionalOffsets {
 
     /** {@code decidedMs} is monotonic, or {@link GroupExpiry#BEFORE_LOADING}. */
     record Entry(String groupId, PartitionId partition, PendingCommit commit, long decidedMs) {
-        GroupTransaction transaction() {
+        OffsetCommitTransactionId transaction() {
             return commit.transaction();
         }
 
@@ -82,7 +82,7 @@ final class PendingTransactionalOffsets {
 
     /** The transactions that have offsets pending in a group, oldest first. */
     List<GroupOverview.Pending> describe(String groupId) {
-        Map<GroupTransaction, List<Entry>> byTransaction =
+        Map<OffsetCommitTransactionId, List<Entry>> byTransaction =
                 of(groupId).collect(Collectors.groupingBy(Entry::transaction, LinkedHashMap::new, Collectors.toList()));
         List<GroupOverview.Pending> described = new ArrayList<>();
         byTransaction.forEach((transaction, entries) -> described.add(new GroupOverview.Pending(

@@ -38,7 +38,7 @@ public final class TopicPattern {
     }
 
     /** Returns the topic names that match in full. The pattern must be valid. */
-    public static List<String> matches(String pattern, TopicCatalog catalog) {
+    public static List<String> matches(String pattern, GroupCoordinatorTopicView catalog) {
         return catalog.names().stream().filter(matcher(pattern)).toList();
     }
 

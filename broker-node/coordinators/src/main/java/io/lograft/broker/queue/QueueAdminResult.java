@@ -4,7 +4,7 @@ import io.lograft.model.ErrorCode;
 import java.util.List;
 
 /**
- * The result of a {@link QueueAdminCommand} on one partition of a queue (share group).
+ * The result of a {@link QueuePartitionAdminOperation} on one partition of a queue (share group).
  *
  * @param status the partition's status after the command
  * @param blockingRecords for {@code Explain}: up to 20 unfinished records, starting with those that hold up the most
@@ -14,15 +14,15 @@ import java.util.List;
 public record QueueAdminResult(
         ErrorCode error,
         String message,
-        QueueStatus status,
-        List<BlockingQueueRecord> blockingRecords,
+        QueuePartitionStatus status,
+        List<QueueRecordDiagnosis> blockingRecords,
         long changedCount) {
 
-    public static QueueAdminResult of(QueueStatus status) {
+    public static QueueAdminResult of(QueuePartitionStatus status) {
         return new QueueAdminResult(ErrorCode.NONE, "", status, List.of(), 0);
     }
 
     public static QueueAdminResult refused(ErrorCode error, String message) {
-        return new QueueAdminResult(error, message, QueueStatus.NOT_STARTED, List.of(), 0);
+        return new QueueAdminResult(error, message, QueuePartitionStatus.NOT_STARTED, List.of(), 0);
     }
 }

@@ -58,14 +58,14 @@ final class TransactionCallContext {
             TransactionalIdImage.Ended ended = changed.ended().getLast();
             id.connection = TransactionRequest.NO_CONNECTION;
             id.refuseHeldAdmissions(
-                    TransactionalProducerHandler.notInTransaction(
+                    InitProducerAndEndTxnHandler.notInTransaction(
                             name, changed, ended.decision().producer()),
                     effects);
             id.sendMarkers(ended, effects);
-            TransactionEndReason asked = ended.decision().outcome() == Outcome.COMMIT
+            TransactionEndReason requested = ended.decision().outcome() == Outcome.COMMIT
                     ? TransactionEndReason.COMMIT
                     : TransactionEndReason.ABORT;
-            effects.add(new TransactionEffect.Count(ended.isForced() ? ifForced : asked));
+            effects.add(new TransactionEffect.Count(ended.isForced() ? ifForced : requested));
         }
         ids.reschedule(id);
         return id;
@@ -73,7 +73,7 @@ final class TransactionCallContext {
 
     /** Stores an image as it is, without counting that as a use of the id. */
     TransactionalIdState append(String name, TransactionalIdImage image) {
-        effects.add(new TransactionEffect.Append(new TransactionRecord(name, Optional.of(image))));
+        effects.add(new TransactionEffect.Append(new TransactionStateRecord(name, Optional.of(image))));
         return ids.put(name, image);
     }
 
@@ -98,7 +98,7 @@ final class TransactionCallContext {
 
     /** Appends a no-op record, so that later responses wait for proof that this coordinator is not deposed. */
     void barrier() {
-        effects.add(new TransactionEffect.Append(TransactionRecord.BARRIER));
+        effects.add(new TransactionEffect.Append(TransactionStateRecord.BARRIER));
     }
 
     /**

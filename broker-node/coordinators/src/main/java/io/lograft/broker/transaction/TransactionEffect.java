@@ -13,7 +13,7 @@ import java.util.Set;
 public sealed interface TransactionEffect {
 
     /** Append the record. The shard has applied it already. */
-    record Append(TransactionRecord record) implements TransactionEffect {}
+    record Append(TransactionStateRecord record) implements TransactionEffect {}
 
     /** Answer the request once everything that was appended before is committed. Each request is answered once. */
     record Reply(long requestId, TransactionReply reply) implements TransactionEffect {}

@@ -33,7 +33,7 @@ final class TransactionParticipantHandler {
         TransactionalIdImage image = id.image();
         if (!image.isCurrent(request.producer())) {
             turn.replyConfirmed(
-                    requestId, TransactionalProducerHandler.notInTransaction(id.name, image, request.producer()));
+                    requestId, InitProducerAndEndTxnHandler.notInTransaction(id.name, image, request.producer()));
             return;
         }
         TransactionalIdImage grown = image.adding(request.participants(), turn.wallMs(), turn.topics());
@@ -85,14 +85,14 @@ final class TransactionParticipantHandler {
         List<TransactionParticipant> requester = List.of(request.participant());
         if (!image.isCurrent(request.producer())) {
             turn.replyConfirmed(
-                    requestId, TransactionalProducerHandler.notInTransaction(id.name, image, request.producer()));
+                    requestId, InitProducerAndEndTxnHandler.notInTransaction(id.name, image, request.producer()));
         } else if (request.lastMarkerNumber() > image.endedNumber()) {
             // The participant has the marker of a transaction that has not ended here, so an unclean election has cut
             // the coordinator's log. The numbers of this producer id would be used twice.
             TransactionalIdImage retired =
                     id.image().forcingAbort().withProducer(image.producer().exhausted(), Optional.of(image.producer()));
             turn.write(id.name, retired);
-            turn.reply(requestId, TransactionalProducerHandler.notInTransaction(id.name, retired, request.producer()));
+            turn.reply(requestId, InitProducerAndEndTxnHandler.notInTransaction(id.name, retired, request.producer()));
         } else if (isInOpen(image, request.participant())) {
             // If this coordinator is deposed and the transaction has ended, the number makes the answer useless.
             turn.replyAfterMarkers(requestId, new TransactionReply.Admitted(image.number()), id, requester);

@@ -56,7 +56,7 @@ public final class TransactionShard {
     }
 
     /** Applies a record that was loaded from the partition. */
-    public void replay(TransactionRecord record) {
+    public void replay(TransactionStateRecord record) {
         record.image()
                 .ifPresentOrElse(
                         image -> ids.put(record.transactionalId(), image), () -> ids.remove(record.transactionalId()));
@@ -94,14 +94,14 @@ public final class TransactionShard {
                         .or(() -> checkRoom(init.transactionalId()))
                         .ifPresentOrElse(
                                 refused -> turn.reply(requestId, refused),
-                                () -> TransactionalProducerHandler.init(
+                                () -> InitProducerAndEndTxnHandler.init(
                                         requestId, init, ids.named(init.transactionalId()), turn));
             case TransactionRequest.Add add ->
                 withId(requestId, add, turn, id -> TransactionParticipantHandler.add(requestId, add, id, turn));
             case TransactionRequest.Admit admit ->
                 withId(requestId, admit, turn, id -> TransactionParticipantHandler.admit(requestId, admit, id, turn));
             case TransactionRequest.End end ->
-                withId(requestId, end, turn, id -> TransactionalProducerHandler.end(requestId, end, id, turn));
+                withId(requestId, end, turn, id -> InitProducerAndEndTxnHandler.end(requestId, end, id, turn));
             case TransactionRequest.Describe describe ->
                 withId(requestId, describe, turn, id -> turn.reply(requestId, described(id)));
             case TransactionRequest.Abort abort -> withId(requestId, abort, turn, id -> abort(requestId, id, turn));
@@ -187,7 +187,7 @@ public final class TransactionShard {
                     turn.forceAbort(id, TransactionEndReason.TIMEOUT);
                 } else if (now.isWallSound() && id.pendingParticipants().isEmpty()) {
                     ids.remove(id.name);
-                    effects.add(new TransactionEffect.Append(new TransactionRecord(id.name, Optional.empty())));
+                    effects.add(new TransactionEffect.Append(new TransactionStateRecord(id.name, Optional.empty())));
                     continue;
                 } else {
                     id.setDeadline(turn.after(EXPIRY_RETRY_MS));

@@ -1,11 +1,11 @@
 package io.lograft.broker.transaction;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionalIdOverview;
 import io.lograft.broker.participant.TransactionalIdOverview.State;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.model.TopicId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  * @param updatedAtMs the wall-clock time of the last update
  */
 public record TransactionalIdImage(
-        ProducerEpoch producer,
-        Optional<ProducerEpoch> predecessor,
+        TransactionalProducerIdAndEpoch producer,
+        Optional<TransactionalProducerIdAndEpoch> predecessor,
         int timeoutMs,
         int number,
         Optional<Open> open,
@@ -80,14 +80,14 @@ public record TransactionalIdImage(
             pendingMarkers = List.copyOf(pendingMarkers);
         }
 
-        boolean isOf(ProducerEpoch producer, Outcome outcome) {
+        boolean isOf(TransactionalProducerIdAndEpoch producer, Outcome outcome) {
             return decision.producer().equals(producer) && decision.outcome() == outcome;
         }
     }
 
     static TransactionalIdImage first(long producerId, int timeoutMs) {
         return new TransactionalIdImage(
-                new ProducerEpoch(producerId, (short) 0),
+                new TransactionalProducerIdAndEpoch(producerId, (short) 0),
                 Optional.empty(),
                 timeoutMs,
                 0,
@@ -105,11 +105,11 @@ public record TransactionalIdImage(
         return open.isPresent() ? number - 1 : number;
     }
 
-    boolean isCurrent(ProducerEpoch requester) {
+    boolean isCurrent(TransactionalProducerIdAndEpoch requester) {
         return producer.equals(requester) && !producer.isExhausted();
     }
 
-    boolean isPredecessor(ProducerEpoch requester) {
+    boolean isPredecessor(TransactionalProducerIdAndEpoch requester) {
         return predecessor.filter(requester::equals).isPresent();
     }
 
@@ -118,7 +118,7 @@ public record TransactionalIdImage(
         return Stream.concat(
                         Stream.of(producer),
                         ended.stream().map(one -> one.decision().producer()))
-                .map(ProducerEpoch::producerId);
+                .map(TransactionalProducerIdAndEpoch::producerId);
     }
 
     /** Adds participants to the open transaction, or begins the next one with them. */
@@ -141,7 +141,7 @@ public record TransactionalIdImage(
         return open.isPresent() ? ending(Outcome.ABORT, producer.next(), true) : this;
     }
 
-    private TransactionalIdImage ending(Outcome outcome, ProducerEpoch ofMarker, boolean isForced) {
+    private TransactionalIdImage ending(Outcome outcome, TransactionalProducerIdAndEpoch ofMarker, boolean isForced) {
         Open ending = open.orElseThrow();
         boolean isFirstOfEpoch = lastEnded()
                 .filter(last -> last.decision().producer().equals(producer))
@@ -158,7 +158,8 @@ public record TransactionalIdImage(
     }
 
     /** Lets another epoch or producer id write. No transaction is open. */
-    TransactionalIdImage withProducer(ProducerEpoch successor, Optional<ProducerEpoch> newPredecessor) {
+    TransactionalIdImage withProducer(
+            TransactionalProducerIdAndEpoch successor, Optional<TransactionalProducerIdAndEpoch> newPredecessor) {
         int counted = successor.producerId() == producer.producerId() ? number : 0;
         return new TransactionalIdImage(successor, newPredecessor, timeoutMs, counted, open, ended, updatedAtMs);
     }
@@ -200,7 +201,7 @@ public record TransactionalIdImage(
         } else if (!ended.isEmpty()) {
             Ended last = ended.getLast();
             boolean isCommit = last.decision().outcome() == Outcome.COMMIT;
-            ProducerEpoch ender = last.decision().producer();
+            TransactionalProducerIdAndEpoch ender = last.decision().producer();
             if (!participants.isEmpty()) {
                 state = isCommit ? State.PREPARE_COMMIT : State.PREPARE_ABORT;
                 startedAtMs = ended.getFirst().startedAtMs();

@@ -7,7 +7,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -158,8 +158,8 @@ final class DeferredActionsTest {
         }
 
         @Override
-        public ReplicaReadView view() {
-            return new ReplicaReadView(true, 0, 0, 0);
+        public ReplicaReadBounds view() {
+            return new ReplicaReadBounds(true, 0, 0, 0);
         }
 
         @Override

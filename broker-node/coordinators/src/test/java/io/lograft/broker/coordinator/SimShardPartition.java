@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.record.BatchBuilder;
@@ -233,8 +233,8 @@ public final class SimShardPartition<R> implements CoordinatorPartition {
     }
 
     @Override
-    public ReplicaReadView view() {
-        return new ReplicaReadView(hasLeader, leaderEpoch, highWatermark, 0);
+    public ReplicaReadBounds view() {
+        return new ReplicaReadBounds(hasLeader, leaderEpoch, highWatermark, 0);
     }
 
     @Override

@@ -93,7 +93,7 @@ class CommittedOffsetsTest {
         offsets.replay(committed("a", ORDERS, 0, 9, 100), Long.MIN_VALUE);
         offsets.replay(committed("a", RETURNS, 0, 5, 100), Long.MIN_VALUE);
         offsets.replay(committed("b", RETURNS, 0, 9, 100), Long.MIN_VALUE);
-        TopicCatalog topics = new WithoutReturns(OptionalLong.of(5));
+        GroupCoordinatorTopicView topics = new WithoutReturns(OptionalLong.of(5));
 
         assertThat(offsets.removalOfDeleted(topics)).isEmpty();
         assertThat(offsets.lowerOffsetsOfDeletedTopics(topics))
@@ -101,7 +101,7 @@ class CommittedOffsetsTest {
                         "b", new PartitionId(RETURNS, 0), Optional.of(new CommittedOffset(5, -1, "text", 100))));
     }
 
-    private record WithoutReturns(OptionalLong uploadedEnd) implements TopicCatalog {
+    private record WithoutReturns(OptionalLong uploadedEnd) implements GroupCoordinatorTopicView {
         @Override
         public List<String> names() {
             return List.of();

@@ -35,7 +35,7 @@ class GroupShardTest {
             new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
 
     /** Topics that exist. */
-    private record Catalog(Set<TopicId> topics, boolean isUpgraded) implements TopicCatalog {
+    private record Catalog(Set<TopicId> topics, boolean isUpgraded) implements GroupCoordinatorTopicView {
         @Override
         public boolean supports(Feature feature) {
             return isUpgraded;
@@ -133,7 +133,7 @@ class GroupShardTest {
     private GroupReply heartbeat(String groupId, String memberId, int epoch) {
         return ask(new ConsumerHeartbeat(
                 groupId,
-                new MemberIdentity(memberId, "", "client", "10.0.0.1"),
+                new GroupMemberIdentity(memberId, "", "client", "10.0.0.1"),
                 epoch,
                 new GroupMemberTimeouts(10_000, 30_000),
                 new Subscription("", List.of("orders"), ""),
@@ -150,7 +150,7 @@ class GroupShardTest {
                 ++requests,
                 new Join(
                         groupId,
-                        new MemberIdentity("", "", client, "10.0.0.1"),
+                        new GroupMemberIdentity("", "", client, "10.0.0.1"),
                         new GroupMemberTimeouts(10_000, 30_000),
                         "consumer",
                         List.of(new Protocol("range", metadata))),

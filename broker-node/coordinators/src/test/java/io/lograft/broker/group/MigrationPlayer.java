@@ -48,7 +48,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class MigrationPlayer implements GoldenScripts.Player {
     private static final String GROUP = "g";
-    private static final TopicCatalog.Topic TOPIC = new TopicCatalog.Topic(new TopicId(1, 1), "orders", 4);
+    private static final GroupCoordinatorTopicView.Topic TOPIC =
+            new GroupCoordinatorTopicView.Topic(new TopicId(1, 1), "orders", 4);
     private static final GroupMemberTimeouts TIMEOUTS = new GroupMemberTimeouts(10_000, 15_000);
 
     /** What a client remembers. */
@@ -60,7 +61,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
 
     private record Asked(String name, String verb) {}
 
-    private record OneTopic(boolean isUpgraded) implements TopicCatalog {
+    private record OneTopic(boolean isUpgraded) implements GroupCoordinatorTopicView {
         @Override
         public boolean supports(Feature feature) {
             return isUpgraded;
@@ -157,7 +158,8 @@ final class MigrationPlayer implements GoldenScripts.Player {
         }
         int epoch = Integer.parseInt(options.getOrDefault("epoch", Integer.toString(client.epoch)));
         MemberRef ref = new MemberRef(client.memberId, client.instanceId, epoch);
-        MemberIdentity identity = new MemberIdentity(client.memberId, client.instanceId, asked.name(), "10.0.0.1");
+        GroupMemberIdentity identity =
+                new GroupMemberIdentity(client.memberId, client.instanceId, asked.name(), "10.0.0.1");
         List<TopicPartition> owned = partitions(options.getOrDefault("owned", ""));
         return switch (asked.verb()) {
             case "join" ->

@@ -29,13 +29,13 @@ final class PendingTransactionalOffsetsTest {
     private static final TopicId ORDERS = new TopicId(1, 1);
     private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
     private static final PartitionId SECOND = new PartitionId(ORDERS, 1);
-    private static final GroupTransaction ONE = new GroupTransaction(7, 0, 1);
-    private static final GroupTransaction TWO = new GroupTransaction(7, 1, 2);
-    private static final GroupTransaction OTHERS = new GroupTransaction(8, 0, 1);
+    private static final OffsetCommitTransactionId ONE = new OffsetCommitTransactionId(7, 0, 1);
+    private static final OffsetCommitTransactionId TWO = new OffsetCommitTransactionId(7, 1, 2);
+    private static final OffsetCommitTransactionId OTHERS = new OffsetCommitTransactionId(8, 0, 1);
     private static final long RETENTION_MS = 3_600_000;
     private static final GroupMemberTimeouts TIMEOUTS = new GroupMemberTimeouts(30_000, 30_000);
 
-    private record Orders(boolean isPresent, boolean isUpgraded) implements TopicCatalog {
+    private record Orders(boolean isPresent, boolean isUpgraded) implements GroupCoordinatorTopicView {
         @Override
         public boolean supports(Feature feature) {
             return isUpgraded;
@@ -64,7 +64,7 @@ final class PendingTransactionalOffsetsTest {
 
     private final List<GroupRecord> log = new ArrayList<>();
     private final Map<Long, GroupReply> replies = new HashMap<>();
-    private final List<GroupTransaction> questions = new ArrayList<>();
+    private final List<OffsetCommitTransactionId> questions = new ArrayList<>();
     private Orders topics = new Orders(true, true);
     private GroupShard shard;
     private long nowMs = 1_000;
@@ -289,7 +289,7 @@ final class PendingTransactionalOffsetsTest {
     void aClassicGroupFencesOtherGenerationsButAcceptsACommitDuringItsSyncAndOneWithoutAMember() {
         long join = send(new GroupRequest.Join(
                 "g",
-                new MemberIdentity("", "", "a", "10.0.0.1"),
+                new GroupMemberIdentity("", "", "a", "10.0.0.1"),
                 TIMEOUTS,
                 "consumer",
                 List.of(new GroupRequest.Protocol("range", OpaqueBytes.EMPTY))));
@@ -310,7 +310,7 @@ final class PendingTransactionalOffsetsTest {
     void aStaleMemberEpochIsAnIllegalGenerationToAProducer() {
         GroupReply.Assigned assigned = (GroupReply.Assigned) ask(new GroupRequest.ConsumerHeartbeat(
                 "g",
-                new MemberIdentity("a", "", "client", "10.0.0.1"),
+                new GroupMemberIdentity("a", "", "client", "10.0.0.1"),
                 0,
                 TIMEOUTS,
                 new Subscription("", List.of("orders"), ""),
@@ -406,7 +406,7 @@ final class PendingTransactionalOffsetsTest {
         assertThat(codes(ask(offset(MemberRef.OUTSIDER, partition, offset)))).containsExactly(ErrorCode.NONE);
     }
 
-    private GroupReply commitIn(GroupTransaction transaction, PartitionId partition, long offset) {
+    private GroupReply commitIn(OffsetCommitTransactionId transaction, PartitionId partition, long offset) {
         return ask(new GroupRequest.CommitInTransaction(offset(MemberRef.OUTSIDER, partition, offset), transaction));
     }
 
@@ -414,7 +414,7 @@ final class PendingTransactionalOffsetsTest {
         return ask(new GroupRequest.CommitInTransaction(offset(member, FIRST, 10), ONE));
     }
 
-    private void end(GroupTransaction transaction, boolean isCommit) {
+    private void end(OffsetCommitTransactionId transaction, boolean isCommit) {
         assertThat(ask(new GroupRequest.EndTransaction("g", transaction, isCommit)))
                 .isEqualTo(GroupReply.Done.INSTANCE);
     }

@@ -118,7 +118,7 @@ final class PlainConsumerGroup implements Group {
     }
 
     @Override
-    public boolean mayRead(TopicId topic, TopicCatalog topics) {
+    public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
         return members.values().stream()
                 .flatMap(member -> member.subscription().topics().stream())
                 .flatMap(name -> topics.find(name).stream())

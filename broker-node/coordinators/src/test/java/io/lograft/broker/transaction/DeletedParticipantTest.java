@@ -6,10 +6,10 @@ import static io.lograft.broker.transaction.ShardScene.GROUP;
 import static io.lograft.broker.transaction.ShardScene.granted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -26,7 +26,7 @@ final class DeletedParticipantTest {
             new TransactionParticipant.Partition(new PartitionId(new TopicId(2, 2), 0));
 
     private final ShardScene scene = new ShardScene();
-    private final ProducerEpoch producer = scene.init();
+    private final TransactionalProducerIdAndEpoch producer = scene.init();
 
     @ParameterizedTest
     @EnumSource
@@ -37,7 +37,7 @@ final class DeletedParticipantTest {
         assertAborted(flow);
 
         scene.writeMarkers();
-        ProducerEpoch next = granted(scene.reinit(producer));
+        TransactionalProducerIdAndEpoch next = granted(scene.reinit(producer));
         scene.add(next, ELSEWHERE);
         granted(scene.end(next, Outcome.COMMIT, flow));
     }

@@ -8,11 +8,11 @@ import static io.lograft.record.TransactionMarker.Outcome.ABORT;
 import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The outcomes of {@link TransactionalProducerHandler#end}. A cell has the epoch that the producer is granted, or the
+ * The outcomes of {@link InitProducerAndEndTxnHandler#end}. A cell has the epoch that the producer is granted, or the
  * refusal, and then the marker that the request causes. A producer keeps to one flow.
  */
 final class EndOutcomesTest {
@@ -80,7 +80,7 @@ final class EndOutcomesTest {
 
     private static String outcome(Before before, TransactionProtocolVersion flow, Outcome asked) {
         ShardScene scene = new ShardScene();
-        ProducerEpoch producer = arrange(scene, before, flow);
+        TransactionalProducerIdAndEpoch producer = arrange(scene, before, flow);
         scene.writeMarkers();
 
         long request =
@@ -93,8 +93,9 @@ final class EndOutcomesTest {
     }
 
     /** Returns the producer that asks. */
-    private static ProducerEpoch arrange(ShardScene scene, Before before, TransactionProtocolVersion flow) {
-        ProducerEpoch producer =
+    private static TransactionalProducerIdAndEpoch arrange(
+            ShardScene scene, Before before, TransactionProtocolVersion flow) {
+        TransactionalProducerIdAndEpoch producer =
                 before == Before.OPEN_IN_LAST_EPOCH ? scene.startAt(Short.MAX_VALUE - 1, 0) : scene.init();
         if (before != Before.NOTHING_BEGUN) {
             long connection = before == Before.OPEN_BY_NEWER_CONNECTION ? CONNECTION + 1 : CONNECTION;
@@ -109,7 +110,7 @@ final class EndOutcomesTest {
             case COMMITTED -> granted(scene.end(producer, COMMIT, flow));
             case ABORTED -> granted(scene.end(producer, ABORT, flow));
             case COMMITTED_AND_NEXT_OPEN -> {
-                ProducerEpoch next = granted(scene.end(producer, COMMIT, flow));
+                TransactionalProducerIdAndEpoch next = granted(scene.end(producer, COMMIT, flow));
                 scene.writeMarkers();
                 scene.add(next, A);
             }
@@ -120,17 +121,19 @@ final class EndOutcomesTest {
                 scene.init();
             }
             case OPEN_BY_OTHER_PRODUCER_ID -> {
-                return new ProducerEpoch(producer.producerId() + 1, producer.epoch());
+                return new TransactionalProducerIdAndEpoch(producer.producerId() + 1, producer.epoch());
             }
         }
         return producer;
     }
 
-    private static String words(TransactionReply reply, ProducerEpoch asking) {
+    private static String words(TransactionReply reply, TransactionalProducerIdAndEpoch asking) {
         return switch (reply) {
-            case TransactionReply.Granted(ProducerEpoch next) when next.equals(asking) -> "same epoch";
-            case TransactionReply.Granted(ProducerEpoch next) when next.equals(asking.next()) -> "next epoch";
-            case TransactionReply.Granted(ProducerEpoch next)
+            case TransactionReply.Granted(TransactionalProducerIdAndEpoch next)
+            when next.equals(asking) -> "same epoch";
+            case TransactionReply.Granted(TransactionalProducerIdAndEpoch next)
+            when next.equals(asking.next()) -> "next epoch";
+            case TransactionReply.Granted(TransactionalProducerIdAndEpoch next)
             when next.producerId() != asking.producerId() -> "new producer id";
             case TransactionReply.Refused refused -> refused.code().name();
             case TransactionReply.Overtaken overtaken -> "overtaken";

@@ -2,12 +2,12 @@ package io.lograft.broker.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -29,7 +29,7 @@ final class ShardScene {
     static final TransactionParticipant B = new TransactionParticipant.Partition(new PartitionId(new TopicId(1, 1), 1));
     static final TransactionParticipant GROUP = new TransactionParticipant.Group("billing");
 
-    final List<TransactionRecord> log = new ArrayList<>();
+    final List<TransactionStateRecord> log = new ArrayList<>();
     /** Markers that were sent and are not written yet. */
     final List<TransactionEffect.WriteMarker> markers = new ArrayList<>();
 
@@ -54,9 +54,9 @@ final class ShardScene {
     }
 
     /** Starts with an id that is in this state. */
-    ProducerEpoch startAt(int epoch, int number) {
-        ProducerEpoch producer = new ProducerEpoch(++lastProducerId, (short) epoch);
-        log.add(new TransactionRecord(
+    TransactionalProducerIdAndEpoch startAt(int epoch, int number) {
+        TransactionalProducerIdAndEpoch producer = new TransactionalProducerIdAndEpoch(++lastProducerId, (short) epoch);
+        log.add(new TransactionStateRecord(
                 ID,
                 Optional.of(new TransactionalIdImage(
                         producer, Optional.empty(), TIMEOUT_MS, number, Optional.empty(), List.of(), wallMs))));
@@ -105,40 +105,43 @@ final class ShardScene {
                 : id;
     }
 
-    long sendInit(Optional<ProducerEpoch> present) {
+    long sendInit(Optional<TransactionalProducerIdAndEpoch> present) {
         return sendRenewing(fresh -> new TransactionRequest.Init(ID, TIMEOUT_MS, present, fresh));
     }
 
     /** A new producer starts, and all markers are written meanwhile. */
-    ProducerEpoch init() {
+    TransactionalProducerIdAndEpoch init() {
         long id = sendInit(Optional.empty());
         writeMarkers();
         return granted(replyTo(id));
     }
 
-    TransactionReply reinit(ProducerEpoch present) {
+    TransactionReply reinit(TransactionalProducerIdAndEpoch present) {
         return replyTo(sendInit(Optional.of(present)));
     }
 
-    long sendAdd(ProducerEpoch producer, TransactionParticipant... participants) {
+    long sendAdd(TransactionalProducerIdAndEpoch producer, TransactionParticipant... participants) {
         return send(new TransactionRequest.Add(ID, producer, List.of(participants), TransactionRequest.NO_CONNECTION));
     }
 
-    TransactionReply add(ProducerEpoch producer, TransactionParticipant... participants) {
+    TransactionReply add(TransactionalProducerIdAndEpoch producer, TransactionParticipant... participants) {
         return replyTo(sendAdd(producer, participants));
     }
 
     TransactionReply admit(
-            ProducerEpoch producer, TransactionProtocolVersion flow, TransactionParticipant participant) {
+            TransactionalProducerIdAndEpoch producer,
+            TransactionProtocolVersion flow,
+            TransactionParticipant participant) {
         return ask(new TransactionRequest.Admit(ID, producer, flow, participant, -1));
     }
 
-    TransactionReply end(ProducerEpoch producer, Outcome outcome, TransactionProtocolVersion flow) {
+    TransactionReply end(TransactionalProducerIdAndEpoch producer, Outcome outcome, TransactionProtocolVersion flow) {
         return replyTo(sendRenewing(fresh ->
                 new TransactionRequest.End(ID, producer, outcome, flow, TransactionRequest.NO_CONNECTION, fresh)));
     }
 
-    TransactionReply resolve(ProducerEpoch producer, TransactionParticipant participant, int lastMarkerNumber) {
+    TransactionReply resolve(
+            TransactionalProducerIdAndEpoch producer, TransactionParticipant participant, int lastMarkerNumber) {
         return ask(new TransactionRequest.Resolve(producer, participant, lastMarkerNumber, false));
     }
 
@@ -177,7 +180,7 @@ final class ShardScene {
         }
     }
 
-    static ProducerEpoch granted(TransactionReply reply) {
+    static TransactionalProducerIdAndEpoch granted(TransactionReply reply) {
         assertThat(reply).isInstanceOf(TransactionReply.Granted.class);
         return ((TransactionReply.Granted) reply).producer();
     }

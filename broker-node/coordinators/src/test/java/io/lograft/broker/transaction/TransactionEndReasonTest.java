@@ -4,10 +4,10 @@ import static io.lograft.broker.transaction.ShardScene.A;
 import static io.lograft.broker.transaction.ShardScene.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.record.TransactionMarker.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Each transaction is counted once, with its cause. */
 final class TransactionEndReasonTest {
     private final ShardScene scene = new ShardScene();
-    private final ProducerEpoch producer = scene.init();
+    private final TransactionalProducerIdAndEpoch producer = scene.init();
 
     @ParameterizedTest
     @EnumSource

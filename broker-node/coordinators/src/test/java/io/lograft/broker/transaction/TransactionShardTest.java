@@ -13,7 +13,6 @@ import static io.lograft.record.TransactionMarker.Outcome.ABORT;
 import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
@@ -24,6 +23,7 @@ import io.lograft.broker.participant.TransactionReply.Orphaned;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.broker.participant.TransactionalIdOverview;
 import io.lograft.broker.participant.TransactionalIdOverview.State;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionEffect.WriteMarker;
 import io.lograft.model.ErrorCode;
@@ -50,9 +50,9 @@ final class TransactionShardTest {
     class Ending {
         @Test
         void theDecisionIsStoredBeforeAnyMarkerOrAnswer() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A, GROUP);
-            ProducerEpoch next = granted(scene.end(producer, COMMIT, V2));
+            TransactionalProducerIdAndEpoch next = granted(scene.end(producer, COMMIT, V2));
 
             TransactionDecision decision = new TransactionDecision(producer, next.epoch(), 1, COMMIT);
             assertThat(next).isEqualTo(producer.next());
@@ -64,7 +64,7 @@ final class TransactionShardTest {
 
         @Test
         void writtenMarkersCostTheNextTransactionNoRoundOfTheLog() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             int records = scene.log.size();
             for (int i = 0; i < 3; i++) {
                 scene.admit(producer, V2, A);
@@ -83,7 +83,7 @@ final class TransactionShardTest {
         @EnumSource
         void theNextCoordinatorFinishesTheMarkersWhereverTheLastOneDied(Outcome outcome) {
             for (int written = 0; written <= 3; written++) {
-                ProducerEpoch producer = scene.init();
+                TransactionalProducerIdAndEpoch producer = scene.init();
                 scene.add(producer, A, B, GROUP);
                 scene.end(producer, outcome, CLASSIC);
                 List<WriteMarker> all = List.copyOf(scene.markers);
@@ -99,7 +99,7 @@ final class TransactionShardTest {
 
         @Test
         void aCommitCoversWhatWasAddedUnderTwoCoordinators() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A);
             scene.failOver();
             scene.add(producer, GROUP);
@@ -109,9 +109,9 @@ final class TransactionShardTest {
 
         @Test
         void aLateCopyOfACommitLeavesTheNextV2TransactionOpen() {
-            ProducerEpoch first = scene.init();
+            TransactionalProducerIdAndEpoch first = scene.init();
             scene.admit(first, V2, A);
-            ProducerEpoch second = granted(scene.end(first, COMMIT, V2));
+            TransactionalProducerIdAndEpoch second = granted(scene.end(first, COMMIT, V2));
             scene.writeMarkers();
             scene.admit(second, V2, A);
 
@@ -122,7 +122,7 @@ final class TransactionShardTest {
 
         @Test
         void aClassicCommitFromAnOlderConnectionLeavesTheNextTransactionOpen() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.ask(new TransactionRequest.Add(ID, producer, List.of(A), 8));
 
             assertThat(scene.ask(new TransactionRequest.End(ID, producer, COMMIT, CLASSIC, 7, OptionalLong.empty())))
@@ -133,7 +133,7 @@ final class TransactionShardTest {
 
         @Test
         void flinkRepeatsItsCommitInAnyFlowAndAfterARestart() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.admit(producer, V2, A);
             for (TransactionProtocolVersion flow : List.of(CLASSIC, CLASSIC, V2, CLASSIC, V2)) {
                 granted(scene.end(producer, COMMIT, flow));
@@ -146,7 +146,7 @@ final class TransactionShardTest {
         @EnumSource
         void aTransactionCannotEndTheOtherWayToo(TransactionProtocolVersion flow) {
             for (Outcome outcome : Outcome.values()) {
-                ProducerEpoch producer = scene.init();
+                TransactionalProducerIdAndEpoch producer = scene.init();
                 scene.add(producer, A);
                 scene.end(producer, outcome, flow);
                 assertThat(code(scene.end(producer, outcome == COMMIT ? ABORT : COMMIT, flow)))
@@ -156,7 +156,7 @@ final class TransactionShardTest {
 
         @Test
         void aV2AbortWithNothingOpenRaisesTheEpochOnce() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             assertThat(granted(scene.end(producer, ABORT, V2))).isEqualTo(producer.next());
             assertThat(granted(scene.end(producer, ABORT, V2))).isEqualTo(producer.next());
             assertThat(code(scene.admit(producer, V2, A))).isEqualTo(ErrorCode.PRODUCER_FENCED);
@@ -164,7 +164,7 @@ final class TransactionShardTest {
 
         @Test
         void everyFinalAnswerToAProducerWaitsForAWriteWhichADeposedCoordinatorCannotCommit() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             List<Runnable> requests = List.of(
                     () -> scene.end(producer, COMMIT, CLASSIC),
                     () -> scene.end(producer.next(), COMMIT, V2),
@@ -186,7 +186,7 @@ final class TransactionShardTest {
     class Adding {
         @Test
         void anAddIsStoredAtOnceAndAnsweredWhenItsOwnPartitionHasTheMarker() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A, B);
             scene.end(producer, COMMIT, CLASSIC);
 
@@ -199,7 +199,7 @@ final class TransactionShardTest {
 
         @Test
         void aHeldAddLearnsAfterAWhileWhatItWaitsFor() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, GROUP);
             scene.end(producer, COMMIT, CLASSIC);
             long add = scene.sendAdd(producer, GROUP);
@@ -210,7 +210,7 @@ final class TransactionShardTest {
 
         @Test
         void aParticipantGetsItsMarkersInOrderAndHoldsUpNoOther() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A);
             scene.end(producer, COMMIT, CLASSIC);
             long add = scene.sendAdd(producer, A, B);
@@ -230,7 +230,7 @@ final class TransactionShardTest {
         @ParameterizedTest
         @EnumSource
         void aWriteBehindTheEndOfItsTransactionOpensNothing(TransactionProtocolVersion flow) {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A);
             scene.end(producer, ABORT, flow);
             scene.writeMarkers();
@@ -240,14 +240,15 @@ final class TransactionShardTest {
 
         @Test
         void anotherProducersIdIsNotAdmitted() {
-            ProducerEpoch producer = scene.init();
-            ProducerEpoch other = new ProducerEpoch(producer.producerId() + 1, producer.epoch());
+            TransactionalProducerIdAndEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch other =
+                    new TransactionalProducerIdAndEpoch(producer.producerId() + 1, producer.epoch());
             assertThat(code(scene.admit(other, V2, A))).isEqualTo(ErrorCode.UNKNOWN_TRANSACTIONAL_ID);
         }
 
         @Test
         void unfinishedTransactionsAndParticipantsAreBounded() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             TransactionParticipant[] groups = IntStream.rangeClosed(0, TransactionParticipantHandler.GROUPS_MAX)
                     .mapToObj(i -> new TransactionParticipant.Group("g" + i))
                     .toArray(TransactionParticipant[]::new);
@@ -264,7 +265,7 @@ final class TransactionShardTest {
 
         @Test
         void aCoordinatorThatHasLostTransactionsRetiresTheProducerId() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             code(scene.ask(new TransactionRequest.Admit(ID, producer, V2, A, 40)));
             assertThat(granted(scene.end(producer, ABORT, V2)).producerId()).isNotEqualTo(producer.producerId());
         }
@@ -274,7 +275,7 @@ final class TransactionShardTest {
     class Fencing {
         @Test
         void initAbortsAndWaitsForAllMarkers() {
-            ProducerEpoch zombie = scene.init();
+            TransactionalProducerIdAndEpoch zombie = scene.init();
             scene.add(zombie, A, B);
             long init = scene.sendInit(Optional.empty());
             assertThat(scene.markers)
@@ -289,7 +290,7 @@ final class TransactionShardTest {
         @ParameterizedTest
         @EnumSource
         void aZombieCannotLearnItsSuccessorsEpoch(TransactionProtocolVersion flow) {
-            ProducerEpoch zombie = scene.init();
+            TransactionalProducerIdAndEpoch zombie = scene.init();
             scene.add(zombie, A);
             scene.init();
             assertThat(List.of(
@@ -303,7 +304,7 @@ final class TransactionShardTest {
 
         @Test
         void aCommitThatSucceededBeforeTheFencingIsNotDenied() {
-            ProducerEpoch zombie = scene.init();
+            TransactionalProducerIdAndEpoch zombie = scene.init();
             scene.add(zombie, A);
             scene.end(zombie, COMMIT, V2);
             scene.init();
@@ -312,7 +313,7 @@ final class TransactionShardTest {
 
         @Test
         void aZombieHearsOfItsCommitOnlyWhenItsPartitionsFenceIt() {
-            ProducerEpoch zombie = scene.init();
+            TransactionalProducerIdAndEpoch zombie = scene.init();
             scene.add(zombie, A);
             scene.end(zombie, COMMIT, V2);
             scene.sendInit(Optional.empty());
@@ -327,8 +328,8 @@ final class TransactionShardTest {
 
         @Test
         void aProducerThatAsksForItsNextEpochTwiceGetsTheSameOne() {
-            ProducerEpoch first = scene.init();
-            ProducerEpoch second = granted(scene.reinit(first));
+            TransactionalProducerIdAndEpoch first = scene.init();
+            TransactionalProducerIdAndEpoch second = granted(scene.reinit(first));
             assertThat(granted(scene.reinit(first))).isEqualTo(second).isEqualTo(first.next());
             granted(scene.reinit(second));
             assertThat(code(scene.reinit(first))).isEqualTo(ErrorCode.PRODUCER_FENCED);
@@ -337,8 +338,8 @@ final class TransactionShardTest {
         @Test
         void onlyANewIdGetsEpochZero() {
             assertThat(scene.init().epoch()).isZero();
-            ProducerEpoch last = scene.startAt(32_766, 5);
-            ProducerEpoch renewed = scene.init();
+            TransactionalProducerIdAndEpoch last = scene.startAt(32_766, 5);
+            TransactionalProducerIdAndEpoch renewed = scene.init();
             assertThat(renewed.producerId()).isNotEqualTo(last.producerId());
             assertThat(renewed.epoch()).isPositive();
             assertThat(code(scene.reinit(last))).isEqualTo(ErrorCode.PRODUCER_FENCED);
@@ -374,11 +375,11 @@ final class TransactionShardTest {
         @ParameterizedTest
         @EnumSource
         void transactionsGoOnAcrossAChangeOfProducerIdThoughEachAnswerIsLostOnce(Outcome outcome) {
-            ProducerEpoch first = scene.startAt(32_765, 0);
-            ProducerEpoch producer = first;
+            TransactionalProducerIdAndEpoch first = scene.startAt(32_765, 0);
+            TransactionalProducerIdAndEpoch producer = first;
             for (int i = 0; i < 4; i++) {
                 scene.admit(producer, V2, A);
-                ProducerEpoch next = granted(scene.end(producer, outcome, V2));
+                TransactionalProducerIdAndEpoch next = granted(scene.end(producer, outcome, V2));
                 scene.failOver();
                 assertThat(granted(scene.end(producer, outcome, V2))).isEqualTo(next);
                 assertThat(scene.writeMarkers())
@@ -387,18 +388,18 @@ final class TransactionShardTest {
                                 producer, producer.next().epoch(), i % 2 + 1, outcome));
                 producer = next;
             }
-            assertThat(producer).isEqualTo(new ProducerEpoch(first.producerId() + 1, (short) 2));
+            assertThat(producer).isEqualTo(new TransactionalProducerIdAndEpoch(first.producerId() + 1, (short) 2));
         }
 
         @Test
         void aTimeoutInTheLastEpochIsFollowedByANewProducerId() {
-            ProducerEpoch last = scene.startAt(32_766, 0);
+            TransactionalProducerIdAndEpoch last = scene.startAt(32_766, 0);
             scene.admit(last, V2, A);
             scene.pass(TIMEOUT_MS);
             assertThat(scene.writeMarkers().getFirst().decision().markerEpoch()).isEqualTo(Short.MAX_VALUE);
             code(scene.admit(last.next(), V2, A));
 
-            ProducerEpoch renewed = granted(scene.end(last, ABORT, V2));
+            TransactionalProducerIdAndEpoch renewed = granted(scene.end(last, ABORT, V2));
             assertThat(granted(scene.end(last, ABORT, V2))).isEqualTo(renewed);
             assertThat(granted(scene.reinit(last))).isEqualTo(renewed);
             assertThat(scene.admit(renewed, V2, A)).isEqualTo(new Admitted(1));
@@ -406,7 +407,7 @@ final class TransactionShardTest {
 
         @Test
         void aProducerWithoutNumbersLeftGetsANewProducerId() {
-            ProducerEpoch producer = scene.startAt(3, Integer.MAX_VALUE);
+            TransactionalProducerIdAndEpoch producer = scene.startAt(3, Integer.MAX_VALUE);
             assertThat(code(scene.add(producer, A))).isEqualTo(ErrorCode.UNKNOWN_TRANSACTIONAL_ID);
             assertThat(scene.add(granted(scene.reinit(producer)), A)).isEqualTo(new Admitted(1));
         }
@@ -416,7 +417,7 @@ final class TransactionShardTest {
     class Time {
         @Test
         void aProducerWhoseTransactionTimedOutAbortsAndGoesOn() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.admit(producer, V2, A);
             scene.pass(TIMEOUT_MS - 1);
             scene.admit(producer, V2, B);
@@ -432,7 +433,7 @@ final class TransactionShardTest {
 
         @Test
         void anIdleProducerOutlastsItsTimeoutAndItsCoordinator() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.pass(DAY_MS);
             scene.failOver();
             assertThat(scene.admit(producer, V2, A)).isEqualTo(new Admitted(1));
@@ -440,7 +441,7 @@ final class TransactionShardTest {
 
         @Test
         void aProducerCanCommitAfterTheClockJumpedOrTheClusterWasDown() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A);
             scene.wallMs += DAY_MS;
             scene.pass(TIMEOUT_MS - 1);
@@ -460,7 +461,7 @@ final class TransactionShardTest {
 
         @Test
         void anIdExpiresOnlyWithASoundClockAndWithNoMarkerOwed() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A);
             scene.end(producer, COMMIT, CLASSIC);
             scene.pass(8 * DAY_MS);
@@ -482,13 +483,13 @@ final class TransactionShardTest {
         @Test
         void openTransactionsAndProducerIdsAreFoundInOneSliceAmongManyIds() {
             for (int i = 0; i < 1_000; i++) {
-                scene.log.add(new TransactionRecord(
+                scene.log.add(new TransactionStateRecord(
                         "-" + i,
                         Optional.of(TransactionalIdImage.first(1_000_000 + i, TIMEOUT_MS)
                                 .updatedAt(scene.wallMs))));
             }
             scene.failOver();
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A);
             TransactionListFilter open = new TransactionListFilter(true, Set.of(), any -> true);
             TransactionListFilter byProducer =
@@ -505,7 +506,7 @@ final class TransactionShardTest {
         @Test
         void manyIdsCostATickNothingUntilTheyExpireAndThenGoInSteps() {
             for (int i = 0; i < 20_000; i++) {
-                scene.log.add(new TransactionRecord(
+                scene.log.add(new TransactionStateRecord(
                         "flink-" + i,
                         Optional.of(TransactionalIdImage.first(i, TIMEOUT_MS).updatedAt(scene.wallMs))));
             }
@@ -524,7 +525,7 @@ final class TransactionShardTest {
     class Resolving {
         @Test
         void aTransactionIsHeldWhileItIsOpenOrItsMarkerIsOwed() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A);
             assertThat(scene.resolve(producer, A, -1)).isEqualTo(new Held(ID));
             assertThat(scene.resolve(producer, B, -1)).isInstanceOf(Orphaned.class);
@@ -534,7 +535,7 @@ final class TransactionShardTest {
 
         @Test
         void aLostCommitMarkerIsWrittenAgain() {
-            ProducerEpoch producer = scene.startAt(4, 17);
+            TransactionalProducerIdAndEpoch producer = scene.startAt(4, 17);
             scene.add(producer, A);
             scene.end(producer, COMMIT, V2);
             TransactionDecision lost = scene.writeMarkers().getFirst().decision();
@@ -543,7 +544,7 @@ final class TransactionShardTest {
 
         @Test
         void aTransactionThatMayHaveBeenAbortedIsNotCommitted() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             for (Outcome outcome : List.of(ABORT, COMMIT)) {
                 scene.add(producer, A);
                 scene.end(producer, outcome, CLASSIC);
@@ -557,7 +558,7 @@ final class TransactionShardTest {
 
         @Test
         void anOperatorsAbortAtOnePartitionAbortsTheWholeTransaction() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             scene.add(producer, A, B);
             long abort = scene.send(new TransactionRequest.Resolve(producer, A, -1, true));
             assertThat(scene.replyTo(abort)).isNull();
@@ -568,7 +569,7 @@ final class TransactionShardTest {
 
         @Test
         void anOperatorAbortsByIdAndHearsWhatWasAborted() {
-            ProducerEpoch producer = scene.init();
+            TransactionalProducerIdAndEpoch producer = scene.init();
             assertThat(code(scene.ask(new TransactionRequest.Abort(ID))))
                     .isEqualTo(ErrorCode.INVALID_TRANSACTION_STATE);
             scene.add(producer, A, GROUP);

@@ -43,7 +43,7 @@ public final class ConnectionLimitTracker<C> {
 
     private record Client(String address, Tenant tenant) {}
 
-    private final ConnectionConfig config;
+    private final ConnectionLimitsConfig config;
     private final ConnectionLimits limits;
     private final PendingConnections<C> pending = new PendingConnections<>();
     private final PendingConnections<C> http = new PendingConnections<>();
@@ -60,7 +60,7 @@ public final class ConnectionLimitTracker<C> {
     /** For how long the ports may still pause. */
     private int pauseCreditMs;
 
-    public ConnectionLimitTracker(ConnectionConfig config, ConnectionLimits limits) {
+    public ConnectionLimitTracker(ConnectionLimitsConfig config, ConnectionLimits limits) {
         this.config = config;
         this.limits = limits;
         this.pauseCreditMs = pauseCreditMsMax();

@@ -43,7 +43,8 @@ public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int
         int http = Math.clamp(socketsMax / 32, HTTP_MIN, HTTP_MAX);
         int descriptors = Math.clamp(socketsMax - http, 0, Integer.MAX_VALUE);
         int reserve = Math.clamp(descriptors / 8, RESERVE_MIN, NEW_MAX);
-        long wanted = configuredMax == ConnectionConfig.UNLIMITED ? heapBytes / HEAP_BYTES_PER_CLIENT : configuredMax;
+        long wanted =
+                configuredMax == ConnectionLimitsConfig.UNLIMITED ? heapBytes / HEAP_BYTES_PER_CLIENT : configuredMax;
         return new ConnectionLimits(
                 descriptors,
                 reserve,

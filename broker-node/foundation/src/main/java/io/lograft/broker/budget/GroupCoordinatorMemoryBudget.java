@@ -1,6 +1,6 @@
 package io.lograft.broker.budget;
 
-import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.model.Failure;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -55,7 +55,7 @@ public final class GroupCoordinatorMemoryBudget {
     public Failure refuse(String groupId) {
         return refusals.refuse(
                 ResourceLimitKind.GROUP_STATE,
-                "the groups at this broker take " + bytes() + " bytes, so group '" + ClientKey.shortened(groupId)
+                "the groups at this broker take " + bytes() + " bytes, so group '" + ClientUsageKey.shortened(groupId)
                         + "' cannot be created or grow; delete unused groups, or lower offsets.retention.minutes");
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.broker.budget;
 
-import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.model.Failure;
 import java.time.Duration;
 import java.util.HashMap;
@@ -115,7 +115,7 @@ public final class ProducerStateBudget {
         return Optional.of(refusals.refuse(
                 ResourceLimitKind.PRODUCER_STATES,
                 "this broker has " + states() + " producer states, and takes no new producer of " + tenant
-                        + " (client id '" + ClientKey.shortened(clientId)
+                        + " (client id '" + ClientUsageKey.shortened(clientId)
                         + "') until some expire; reuse producers instead of creating new ones"));
     }
 

@@ -2,7 +2,7 @@ package io.lograft.broker.budget;
 
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
@@ -30,7 +30,7 @@ public enum ResourceLimitKind {
     REGISTRY_CONNECTIONS("registry-connections"),
     REST_CONNECTIONS("rest-connections"),
     GROUP_STATE(GroupSettingTable.STATE_BYTES_MAX.key()),
-    PRODUCER_STATES(RecordSettingTable.PRODUCER_STATES_MAX.key()),
+    PRODUCER_STATES(ProducedRecordSettingTable.PRODUCER_STATES_MAX.key()),
     PRODUCER_OVERFLOW("producer-overflow");
 
     private final String label;

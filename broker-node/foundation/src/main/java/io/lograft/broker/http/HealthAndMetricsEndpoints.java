@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class HealthAndMetricsEndpoints {
 
     /** The result of a probe, with one line of explanation. */
-    public record State(boolean isFine, String text, Set<StartupWait> waits) {
+    public record State(boolean isFine, String text, Set<StartupWaitReason> waits) {
         public State(boolean isFine, String text) {
             this(isFine, text, Set.of());
         }
@@ -35,7 +35,7 @@ public final class HealthAndMetricsEndpoints {
             WebResponse response = WebResponse.line(now.isFine() ? 200 : 503, now.text());
             return now.waits().isEmpty()
                     ? response
-                    : response.with(StartupWait.HEADER, StartupWait.toHeader(now.waits()));
+                    : response.with(StartupWaitReason.HEADER, StartupWaitReason.toHeader(now.waits()));
         };
     }
 

@@ -1,6 +1,6 @@
 /**
- * The HTTP port for people and monitoring. {@link io.lograft.broker.http.HttpPort} reads requests on the network loops,
- * and runs the handler that {@link io.lograft.broker.http.HttpRouter} has for each on a thread of its own.
+ * The HTTP port for people and monitoring. {@link io.lograft.broker.http.HttpListener} reads requests on the network
+ * loops, and runs the handler that {@link io.lograft.broker.http.HttpRouter} has for each on a thread of its own.
  * {@link io.lograft.broker.http.HealthAndMetricsEndpoints} adds the routes for health, readiness and metrics, and the
  * console adds its own.
  *

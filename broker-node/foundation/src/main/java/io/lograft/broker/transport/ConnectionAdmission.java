@@ -1,10 +1,10 @@
 package io.lograft.broker.transport;
 
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimitTracker;
 import io.lograft.broker.budget.ConnectionLimitTracker.Closing;
 import io.lograft.broker.budget.ConnectionLimits;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.ConnectionRateLimiter;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.budget.ResourceLimitKind;
@@ -48,7 +48,7 @@ public final class ConnectionAdmission {
     /** Connections that wait for their loop, to be admitted or to be closed. With many loops, a port can outrun them. */
     private final AtomicInteger inTransit = new AtomicInteger();
 
-    private final ConnectionConfig config;
+    private final ConnectionLimitsConfig config;
     private final ConnectionLimits limits;
     private final BrokerResourcePools budgets;
     private final Optional<Duration> authenticationTimeout;
@@ -70,7 +70,7 @@ public final class ConnectionAdmission {
      *     their first request
      */
     public ConnectionAdmission(
-            ConnectionConfig config,
+            ConnectionLimitsConfig config,
             ConnectionLimits limits,
             BrokerResourcePools budgets,
             Optional<Duration> authenticationTimeout) {
@@ -86,13 +86,14 @@ public final class ConnectionAdmission {
     /** Creates an instance with the default settings, and no limit on open files. */
     static ConnectionAdmission unconfigured() {
         return new ConnectionAdmission(
-                ConnectionConfig.DEFAULT,
-                ConnectionLimits.of(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory(), ConnectionConfig.UNLIMITED),
+                ConnectionLimitsConfig.DEFAULT,
+                ConnectionLimits.of(
+                        Integer.MAX_VALUE, Runtime.getRuntime().maxMemory(), ConnectionLimitsConfig.UNLIMITED),
                 BrokerResourcePools.ofThisProcess(),
                 Optional.empty());
     }
 
-    public ConnectionConfig config() {
+    public ConnectionLimitsConfig config() {
         return config;
     }
 
@@ -252,7 +253,7 @@ public final class ConnectionAdmission {
      * brokers.
      */
     ChannelHandler grpcAcceptThrottle() {
-        return acceptThrottle(new ConnectionRateLimiter(ConnectionConfig.UNLIMITED), () -> false);
+        return acceptThrottle(new ConnectionRateLimiter(ConnectionLimitsConfig.UNLIMITED), () -> false);
     }
 
     private ChannelHandler acceptThrottle(ConnectionRateLimiter rate, BooleanSupplier isCrowded) {

@@ -77,19 +77,19 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
     /**
      * Returns the memory account of a relayed call. Empty if it has a single response, or if the server has no budgets.
      */
-    static Optional<RelayedStreamMemory> windowOf(ServerCall<?, ?> call) {
+    static Optional<RelayedStreamMemoryLimiter> windowOf(ServerCall<?, ?> call) {
         return Optional.ofNullable(call.getAttributes().get(LEASES))
                 .filter(leases -> !GrpcRelayHandlerRegistry.served(call.getMethodDescriptor())
                         .getType()
                         .serverSendsOneMessage())
-                .map(leases -> new RelayedStreamMemory(
+                .map(leases -> new RelayedStreamMemoryLimiter(
                         leases.relayed(),
                         leases.permit().tenant(),
                         leases.permit().admission().budgets().refusals(),
                         task -> leases.permit()
                                 .channel()
                                 .eventLoop()
-                                .schedule(task, RelayedStreamMemory.GRACE_MS, TimeUnit.MILLISECONDS)));
+                                .schedule(task, RelayedStreamMemoryLimiter.GRACE_MS, TimeUnit.MILLISECONDS)));
     }
 
     @Override

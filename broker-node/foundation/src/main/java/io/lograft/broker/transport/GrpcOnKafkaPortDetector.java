@@ -64,7 +64,7 @@ public final class GrpcOnKafkaPortDetector extends ChannelInboundHandlerAdapter 
                     .filter(handler -> handler != this && !(handler instanceof SslHandler))
                     .forEach(pipeline::remove);
             ConnectionPermit.of(context.channel()).ifPresent(ConnectionPermit::markProxied);
-            pipeline.addLast(new TcpProxy(proxiedAddresses, grpc, saslIdentity));
+            pipeline.addLast(new KafkaPortToGrpcProxy(proxiedAddresses, grpc, saslIdentity));
         }
         pipeline.remove(this);
         context.fireChannelRead(message);

@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * directly on these threads ({@code directExecutor}), so a callback only decodes its message and passes it on, and must
  * never block.
  */
-public final class GrpcTransport implements Dialer, AutoCloseable {
+public final class GrpcTransport implements BrokerChannelFactory, AutoCloseable {
     /** Greatest size of one gRPC message from a client, in bytes. */
     public static final int MESSAGE_BYTES_MAX = 16 << 20;
 
@@ -261,14 +261,14 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     }
 
     @Override
-    public Dialer forRelays() {
+    public BrokerChannelFactory forRelays() {
         Http2WindowTuner.Memory memory =
                 admission.windows().ofRelays(admission.budgets().relayedResponses(), eventLoops);
         return (host, port) -> channel(host, port, eventLoops, memory);
     }
 
     @Override
-    public Dialer forHeartbeats() {
+    public BrokerChannelFactory forHeartbeats() {
         return (host, port) -> channel(host, port, heartbeatLoop, Http2WindowTuner.Memory.UNBOUNDED);
     }
 

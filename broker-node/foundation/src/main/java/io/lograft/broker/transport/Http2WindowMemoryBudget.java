@@ -34,7 +34,8 @@ final class Http2WindowMemoryBudget {
                 if (waitingStreams.held() == 0) {
                     release(bytes);
                 } else {
-                    timers.schedule(() -> releaseUnread(bytes), RelayedStreamMemory.GRACE_MS, TimeUnit.MILLISECONDS);
+                    timers.schedule(
+                            () -> releaseUnread(bytes), RelayedStreamMemoryLimiter.GRACE_MS, TimeUnit.MILLISECONDS);
                 }
             }
         };

@@ -21,7 +21,7 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
 
     private record Peer(InetSocketAddress address, ManagedChannel channel) {}
 
-    private final Dialer dialer;
+    private final BrokerChannelFactory dialer;
     private final Supplier<String> clusterId;
     private final Function<BrokerId, Optional<InetSocketAddress>> addresses;
     private final Map<BrokerId, Peer> peers = new HashMap<>();
@@ -35,14 +35,16 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
      * @param addresses the newest known address of a broker, unresolved; empty for an unknown one
      */
     public PeerChannels(
-            Dialer dialer, Supplier<String> clusterId, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
+            BrokerChannelFactory dialer,
+            Supplier<String> clusterId,
+            Function<BrokerId, Optional<InetSocketAddress>> addresses) {
         this.dialer = dialer;
         this.clusterId = clusterId;
         this.addresses = addresses;
     }
 
     /** Channels that check the id of the broker that answers, but not its cluster. */
-    public PeerChannels(Dialer dialer, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
+    public PeerChannels(BrokerChannelFactory dialer, Function<BrokerId, Optional<InetSocketAddress>> addresses) {
         this(dialer, () -> "", addresses);
     }
 

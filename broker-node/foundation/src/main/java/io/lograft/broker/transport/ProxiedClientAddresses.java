@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds the original addresses of the gRPC clients that a {@link TcpProxy} forwards from a Kafka listener. Otherwise
- * they would all appear to come from loopback, and match the ACLs for that host. Thread-safe.
+ * Holds the original addresses of the gRPC clients that a {@link KafkaPortToGrpcProxy} forwards from a Kafka listener.
+ * Otherwise they would all appear to come from loopback, and match the ACLs for that host. Thread-safe.
  */
 public final class ProxiedClientAddresses {
     /** gRPC may still read a connection, and ask about it, after its proxy has closed it. */

@@ -22,7 +22,7 @@ final class RelayedCall {
     private final ClientCall<byte[], byte[]> target;
     private final Throttle fromClient = new Throttle();
     private final Throttle fromTarget = new Throttle();
-    private final Optional<RelayedStreamMemory> window;
+    private final Optional<RelayedStreamMemoryLimiter> window;
 
     private RelayedCall(ServerCall<byte[], byte[]> client, ClientCall<byte[], byte[]> target) {
         this.client = client;
@@ -95,7 +95,7 @@ final class RelayedCall {
         @Override
         public void onReady() {
             if (fromTarget.ready()) {
-                window.ifPresent(RelayedStreamMemory::release);
+                window.ifPresent(RelayedStreamMemoryLimiter::release);
                 target.request(1);
             }
         }
@@ -129,7 +129,7 @@ final class RelayedCall {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            window.ifPresent(RelayedStreamMemory::release);
+            window.ifPresent(RelayedStreamMemoryLimiter::release);
             if (client.isCancelled()) {
                 return;
             }

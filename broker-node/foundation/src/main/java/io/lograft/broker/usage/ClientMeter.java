@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ClientMeter {
     /** A meter that is never reported, for brokers and for requests that are counted elsewhere. */
     public static final ClientMeter UNCOUNTED =
-            new ClientMeter(new ClientKey("", "", "", ""), 0, ClientSoftware.UNKNOWN, 0);
+            new ClientMeter(new ClientUsageKey("", "", "", ""), 0, ClientSoftware.UNKNOWN, 0);
 
-    private final ClientKey key;
+    private final ClientUsageKey key;
     private final int port;
     private final ClientSoftware software;
     private final long sinceMs;
@@ -23,7 +23,7 @@ public final class ClientMeter {
     /** Guarded by the {@link ClientUsageTracker}. */
     private ClientTrafficStats rates = ClientTrafficStats.NONE;
 
-    ClientMeter(ClientKey key, int port, ClientSoftware software, long sinceMs) {
+    ClientMeter(ClientUsageKey key, int port, ClientSoftware software, long sinceMs) {
         this.key = key;
         this.port = port;
         this.software = software;
@@ -68,7 +68,7 @@ public final class ClientMeter {
         return port != 0;
     }
 
-    ClientKey key() {
+    ClientUsageKey key() {
         return key;
     }
 

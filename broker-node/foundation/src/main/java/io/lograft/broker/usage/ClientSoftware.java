@@ -9,7 +9,8 @@ public record ClientSoftware(String name, String version) {
     /** Takes null for a part that the client did not send. */
     public static ClientSoftware of(String name, String version) {
         return new ClientSoftware(
-                ClientKey.shortened(Objects.toString(name, "")), ClientKey.shortened(Objects.toString(version, "")));
+                ClientUsageKey.shortened(Objects.toString(name, "")),
+                ClientUsageKey.shortened(Objects.toString(version, "")));
     }
 
     /** From the first product of a user agent, such as {@code lograft-java/0.3.0 grpc-java-netty/1.76.0}. */

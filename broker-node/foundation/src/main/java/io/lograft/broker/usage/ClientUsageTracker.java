@@ -27,7 +27,7 @@ public final class ClientUsageTracker {
     private static final double IDLE_WEIGHT = 10;
 
     /** A client at this broker. */
-    public record Client(ClientKey key, ClientSoftware software, int connectionCount, ClientTrafficStats flow) {
+    public record Client(ClientUsageKey key, ClientSoftware software, int connectionCount, ClientTrafficStats flow) {
         Client plus(Client other) {
             return new Client(key, software, connectionCount + other.connectionCount, flow.plus(other.flow));
         }
@@ -35,14 +35,14 @@ public final class ClientUsageTracker {
 
     /** An open connection. */
     public record Connection(
-            ClientKey key, ClientSoftware software, int port, long sinceMs, ClientTrafficStats rates) {}
+            ClientUsageKey key, ClientSoftware software, int port, long sinceMs, ClientTrafficStats rates) {}
 
     private final LongSupplier wallMs;
     private final Set<ClientMeter> meters = ConcurrentHashMap.newKeySet();
     private final PerClientMetricSeries series = new PerClientMetricSeries();
 
     /** The clients, with their rates per second. */
-    private Map<ClientKey, Client> clients = Map.of();
+    private Map<ClientUsageKey, Client> clients = Map.of();
 
     private long sampledMs;
 
@@ -51,7 +51,7 @@ public final class ClientUsageTracker {
         this.wallMs = wallMs;
     }
 
-    ClientMeter open(ClientKey key, int port, ClientSoftware software) {
+    ClientMeter open(ClientUsageKey key, int port, ClientSoftware software) {
         ClientMeter meter = new ClientMeter(key, port, software, wallMs.getAsLong());
         meters.add(meter);
         return meter;
@@ -61,8 +61,8 @@ public final class ClientUsageTracker {
     public synchronized void sample(long nowMs) {
         long passedMs = nowMs - sampledMs;
         sampledMs = nowMs;
-        Map<ClientKey, Client> counted = sampleMeters(passedMs);
-        Map<ClientKey, Client> next = new HashMap<>();
+        Map<ClientUsageKey, Client> counted = sampleMeters(passedMs);
+        Map<ClientUsageKey, Client> next = new HashMap<>();
         clients.forEach((key, client) -> next.put(
                 key, new Client(key, client.software(), 0, client.flow().after(ClientTrafficStats.NONE, passedMs))));
         counted.forEach((key, client) -> {
@@ -73,15 +73,15 @@ public final class ClientUsageTracker {
         next.values()
                 .removeIf(
                         client -> client.connectionCount() == 0 && client.flow().weight() < IDLE_WEIGHT);
-        mergeLightest(next, CLIENTS_MAX, ClientKey::withOtherIds);
-        mergeLightest(next, 2 * CLIENTS_MAX, ClientKey::withOtherUsers);
+        mergeLightest(next, CLIENTS_MAX, ClientUsageKey::withOtherIds);
+        mergeLightest(next, 2 * CLIENTS_MAX, ClientUsageKey::withOtherUsers);
         clients = next;
         series.add(counted.values(), next.values(), nowMs);
     }
 
     /** Returns each client's amounts since the last sample. */
-    private Map<ClientKey, Client> sampleMeters(long passedMs) {
-        Map<ClientKey, Client> counted = new HashMap<>();
+    private Map<ClientUsageKey, Client> sampleMeters(long passedMs) {
+        Map<ClientUsageKey, Client> counted = new HashMap<>();
         for (Iterator<ClientMeter> all = meters.iterator(); all.hasNext(); ) {
             ClientMeter meter = all.next();
             // Asked before the sample, so that the last counts of a closing connection are not lost.
@@ -96,7 +96,7 @@ public final class ClientUsageTracker {
         return counted;
     }
 
-    private static void mergeLightest(Map<ClientKey, Client> all, int kept, UnaryOperator<ClientKey> merged) {
+    private static void mergeLightest(Map<ClientUsageKey, Client> all, int kept, UnaryOperator<ClientUsageKey> merged) {
         if (all.size() <= kept) {
             return;
         }
@@ -106,7 +106,7 @@ public final class ClientUsageTracker {
                 .toList();
         lightest.forEach(client -> all.remove(client.key()));
         for (Client client : lightest) {
-            ClientKey key = merged.apply(client.key());
+            ClientUsageKey key = merged.apply(client.key());
             all.merge(
                     key,
                     new Client(key, ClientSoftware.UNKNOWN, client.connectionCount(), client.flow()),

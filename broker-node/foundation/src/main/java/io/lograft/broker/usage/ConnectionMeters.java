@@ -20,7 +20,7 @@ public final class ConnectionMeters {
     private final String protocol;
     private final String host;
     private final int port;
-    private final Map<ClientKey, ClientMeter> meters = new HashMap<>();
+    private final Map<ClientUsageKey, ClientMeter> meters = new HashMap<>();
     private volatile Last last;
     private volatile ClientSoftware software = ClientSoftware.UNKNOWN;
     private boolean isClosed;
@@ -56,7 +56,7 @@ public final class ConnectionMeters {
             // Authentication may finish after the connection has ended, and nothing would close a new meter.
             return ClientMeter.UNCOUNTED;
         }
-        ClientKey key = new ClientKey(user, ClientKey.shortened(clientId), protocol, host);
+        ClientUsageKey key = new ClientUsageKey(user, ClientUsageKey.shortened(clientId), protocol, host);
         if (!meters.containsKey(key) && meters.size() >= IDS_MAX) {
             key = key.withOtherIds();
         }

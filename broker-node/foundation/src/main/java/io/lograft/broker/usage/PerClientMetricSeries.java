@@ -22,10 +22,10 @@ final class PerClientMetricSeries {
     static final long IDLE_MS = 10 * 60_000;
 
     private static final int USERS_MAX = 100;
-    private static final Name ALL_OTHERS = new Name(ClientKey.OTHER, ClientKey.OTHER);
+    private static final Name ALL_OTHERS = new Name(ClientUsageKey.OTHER, ClientUsageKey.OTHER);
 
     private record Name(String user, String clientId) {
-        static Name of(ClientKey key) {
+        static Name of(ClientUsageKey key) {
             return new Name(key.user(), key.clientId());
         }
     }
@@ -70,7 +70,7 @@ final class PerClientMetricSeries {
                 client -> weights.merge(Name.of(client.key()), client.flow().weight(), Double::sum));
         Comparator<Name> byWeight = Comparator.comparingDouble(name -> weights.getOrDefault(name, 0.0));
         List<Name> waiting = weights.keySet().stream()
-                .filter(name -> !named.containsKey(name) && !name.clientId().equals(ClientKey.OTHER))
+                .filter(name -> !named.containsKey(name) && !name.clientId().equals(ClientUsageKey.OTHER))
                 .sorted(byWeight.reversed())
                 .toList();
         for (Name name : waiting) {
@@ -92,7 +92,7 @@ final class PerClientMetricSeries {
         if (own != null) {
             return own;
         }
-        Name ofUser = new Name(name.user(), ClientKey.OTHER);
+        Name ofUser = new Name(name.user(), ClientUsageKey.OTHER);
         boolean hasRoom = others.containsKey(ofUser) || others.size() < USERS_MAX;
         return others.computeIfAbsent(hasRoom ? ofUser : ALL_OTHERS, first -> new Totals(nowMs));
     }

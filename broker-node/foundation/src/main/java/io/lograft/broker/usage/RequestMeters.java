@@ -53,7 +53,7 @@ public final class RequestMeters {
 
     public Kind ofKafka(int key, String name) {
         if (kafka.get(key) == null) {
-            kafka.compareAndSet(key, null, new Kind(ClientKey.KAFKA, name));
+            kafka.compareAndSet(key, null, new Kind(ClientUsageKey.KAFKA, name));
         }
         return kafka.get(key);
     }
@@ -62,12 +62,12 @@ public final class RequestMeters {
      * Returns the meters of a gRPC method. Pass only methods that the broker serves, so that clients cannot add series.
      */
     public Kind ofGrpc(String method) {
-        return grpc.computeIfAbsent(method, name -> new Kind(ClientKey.GRPC, name));
+        return grpc.computeIfAbsent(method, name -> new Kind(ClientUsageKey.GRPC, name));
     }
 
     /** Returns the meters of a route of the {@code rest://} listener. Pass only routes that exist. */
     public Kind ofRest(String route) {
-        return rest.computeIfAbsent(route, name -> new Kind(ClientKey.REST, name));
+        return rest.computeIfAbsent(route, name -> new Kind(ClientUsageKey.REST, name));
     }
 
     /** Returns the request metrics in the Prometheus text format. */

@@ -16,7 +16,7 @@ final class ConnectionLimitTrackerTest {
     private static final String THERE = "10.0.0.2";
     private static final ConnectionLimits ROOM = new ConnectionLimits(100, 40, 10, 50, 20);
 
-    private ConnectionLimitTracker<String> table = new ConnectionLimitTracker<>(ConnectionConfig.DEFAULT, ROOM);
+    private ConnectionLimitTracker<String> table = new ConnectionLimitTracker<>(ConnectionLimitsConfig.DEFAULT, ROOM);
 
     private Optional<Closing<String>> join(String connection, String address, String user) {
         table.arrive(connection, address);
@@ -31,7 +31,7 @@ final class ConnectionLimitTrackerTest {
 
     private void limitAddresses(int max, Map<String, Integer> overrides) {
         table = new ConnectionLimitTracker<>(
-                new ConnectionConfig(10, max, overrides, 1, Duration.ZERO, Duration.ZERO), ROOM);
+                new ConnectionLimitsConfig(10, max, overrides, 1, Duration.ZERO, Duration.ZERO), ROOM);
     }
 
     @Test
@@ -142,7 +142,7 @@ final class ConnectionLimitTrackerTest {
 
     @Test
     void theDefaultLimitSuitsTheHeapAndAConfiguredOneMayExceedIt() {
-        assertThat(ConnectionLimits.of(1 << 20, 256 << 20, ConnectionConfig.UNLIMITED)
+        assertThat(ConnectionLimits.of(1 << 20, 256 << 20, ConnectionLimitsConfig.UNLIMITED)
                         .clientsMax())
                 .isEqualTo(4_096);
         assertThat(ConnectionLimits.of(1 << 20, 256 << 20, 9_000).clientsMax()).isEqualTo(9_000);
@@ -171,7 +171,7 @@ final class ConnectionLimitTrackerTest {
     @Test
     void serializersDisplaceNeitherProbesNorEachOther() {
         table = new ConnectionLimitTracker<>(
-                ConnectionConfig.DEFAULT, ConnectionLimits.of(15_000, 1 << 30, ConnectionConfig.UNLIMITED));
+                ConnectionLimitsConfig.DEFAULT, ConnectionLimits.of(15_000, 1 << 30, ConnectionLimitsConfig.UNLIMITED));
         table.arriveForHttp("probe", HERE);
         for (int i = 0; i < 2_048; i++) {
             assertThat(table.arriveForRegistry("s" + i, HERE)).isEmpty();

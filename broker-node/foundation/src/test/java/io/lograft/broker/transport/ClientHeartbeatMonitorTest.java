@@ -8,8 +8,8 @@ import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimits;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.proto.v1.LogServiceGrpc;
@@ -42,7 +42,7 @@ final class ClientHeartbeatMonitorTest {
         BrokerResourcePools budgets = new BrokerResourcePools(
                 ample, ample, ample, ample, ample, ample, ample, ample, ample, 2 << 20, new LimitRejectionCounter());
         ConnectionAdmission admission = new ConnectionAdmission(
-                ConnectionConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 10, 10), budgets, Optional.empty());
+                ConnectionLimitsConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 10, 10), budgets, Optional.empty());
         grpc = LoopbackGrpc.start(
                 new GrpcTransport(1, admission, Duration.ofMillis(50)), server -> server.addService(new Echo()));
         Metadata promise = new Metadata();

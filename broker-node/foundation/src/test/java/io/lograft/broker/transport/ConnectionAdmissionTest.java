@@ -19,8 +19,8 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimits;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.LimitRejectionCounter;
 import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.TenantFairSharePool;
@@ -75,7 +75,7 @@ final class ConnectionAdmissionTest {
 
     private void start(Duration lookInterval) throws IOException {
         ConnectionAdmission admission = new ConnectionAdmission(
-                ConnectionConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 1, 1), budgets, Optional.empty());
+                ConnectionLimitsConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 1, 1), budgets, Optional.empty());
         GrpcCallMemoryLimiter calls = new GrpcCallMemoryLimiter(admission);
         grpc = LoopbackGrpc.start(
                 new GrpcTransport(1, admission, lookInterval),

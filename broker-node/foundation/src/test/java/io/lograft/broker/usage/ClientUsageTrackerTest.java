@@ -12,7 +12,7 @@ final class ClientUsageTrackerTest {
     private long nowMs;
 
     private ConnectionMeters connect() {
-        return new ConnectionMeters(ledger, ClientKey.KAFKA, "10.0.0.1", 40_000);
+        return new ConnectionMeters(ledger, ClientUsageKey.KAFKA, "10.0.0.1", 40_000);
     }
 
     private void sendOnce(String user, String clientId, int bytes) {
@@ -26,7 +26,7 @@ final class ClientUsageTrackerTest {
         ledger.sample(nowMs);
     }
 
-    private ClientKey busiest() {
+    private ClientUsageKey busiest() {
         return ledger.clients().stream()
                 .max(Comparator.comparingDouble(client -> client.flow().weight()))
                 .orElseThrow()
@@ -101,7 +101,7 @@ final class ClientUsageTrackerTest {
             sendOnce("batch", "job-" + id, 1_000);
         }
         pass(1_000);
-        assertThat(busiest()).isEqualTo(new ClientKey("batch", "(other)", "kafka", "10.0.0.1"));
+        assertThat(busiest()).isEqualTo(new ClientUsageKey("batch", "(other)", "kafka", "10.0.0.1"));
         assertThat(ledger.metrics()).contains("{user=\"batch\",client_id=\"(other)\"}", "client_id=\"orders\"");
     }
 

@@ -4,10 +4,10 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.report.BalanceFindings;
 import io.lograft.broker.report.BalanceJson;
-import io.lograft.broker.report.BrokerFindings;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.SickBrokerFindings;
+import io.lograft.broker.report.UnavailableBrokerAdvice;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
@@ -71,7 +71,7 @@ record ConsoleBrokerPages(ConsoleRequest visit) {
                 ClusterJson.broker(broker),
                 absence,
                 fate.map(BalanceJson::broker),
-                BrokerFindings.nextSteps(cluster, broker),
+                UnavailableBrokerAdvice.nextSteps(cluster, broker),
                 visit.denial(Operation.ALTER, Resource.CLUSTER),
                 own,
                 silence);

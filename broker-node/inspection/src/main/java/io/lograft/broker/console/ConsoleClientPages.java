@@ -3,7 +3,7 @@ package io.lograft.broker.console;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
-import io.lograft.broker.report.ClientJson;
+import io.lograft.broker.report.ClientConnectionsJson;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Diagnostics;
 import java.util.Comparator;
@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 record ConsoleClientPages(ConsoleRequest visit) {
 
     record ClientList(
-            @Json.Flat Paged<ClientJson.Client> page,
-            List<ClientJson.Client> busiest,
+            @Json.Flat Paged<ClientConnectionsJson.Client> page,
+            List<ClientConnectionsJson.Client> busiest,
             int clientCount,
             long connectionCount,
             double requestsRate,
@@ -30,7 +30,7 @@ record ConsoleClientPages(ConsoleRequest visit) {
         Diagnostics.Clients all = visit.admin().diagnostics().clients();
         List<Diagnostics.Client> clients = all.clients();
         return new ClientList(
-                visit.query().page(clients.stream().filter(this::isWanted).toList(), ClientJson::client),
+                visit.query().page(clients.stream().filter(this::isWanted).toList(), ClientConnectionsJson::client),
                 busiest(clients),
                 clients.size(),
                 clients.stream().mapToLong(Diagnostics.Client::connectionCount).sum(),
@@ -42,7 +42,7 @@ record ConsoleClientPages(ConsoleRequest visit) {
     }
 
     /** The clients with the most bytes and the most requests, whatever the filter and the page. */
-    private static List<ClientJson.Client> busiest(List<Diagnostics.Client> clients) {
+    private static List<ClientConnectionsJson.Client> busiest(List<Diagnostics.Client> clients) {
         return Stream.<ToDoubleFunction<Diagnostics.Rates>>of(
                         rates -> rates.receivedBytes() + rates.sentBytes(), Diagnostics.Rates::requests)
                 .flatMap(
@@ -50,7 +50,7 @@ record ConsoleClientPages(ConsoleRequest visit) {
                                 .max(Comparator.comparingDouble(client -> rate.applyAsDouble(client.rates())))
                                 .stream())
                 .distinct()
-                .map(ClientJson::client)
+                .map(ClientConnectionsJson::client)
                 .toList();
     }
 

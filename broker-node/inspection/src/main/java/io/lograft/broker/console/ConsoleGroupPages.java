@@ -4,10 +4,10 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
+import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
-import io.lograft.broker.report.FindingsCollector;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.ShareGroupChecks;
+import io.lograft.broker.report.ShareGroupCommandGuard;
 import io.lograft.client.ClusterHistory;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupDescription;
@@ -60,7 +60,7 @@ record ConsoleGroupPages(ConsoleRequest visit) {
     GroupList list() {
         Groups groups = visit.admin().groups();
         ConsoleQueryParameters query = visit.query();
-        List<GroupListing> listed = ShareGroupChecks.withoutQueues(groups.list()).stream()
+        List<GroupListing> listed = ShareGroupCommandGuard.withoutQueues(groups.list()).stream()
                 .filter(group -> query.matchesFilter(group.groupId()))
                 .toList();
         List<String> shown =
@@ -89,8 +89,8 @@ record ConsoleGroupPages(ConsoleRequest visit) {
 
     GroupPage group(GroupLagSampleCache samples) {
         GroupDescription group = visit.admin().groups().describe(visit.query().text("group"));
-        if (ShareGroupChecks.isQueue(group.kind())) {
-            throw ShareGroupChecks.refusal(group.groupId(), "describe");
+        if (ShareGroupCommandGuard.isQueue(group.kind())) {
+            throw ShareGroupCommandGuard.refusal(group.groupId(), "describe");
         }
         List<Finding> findings = explain(group, samples);
         Set<TopicPartition> withFindings = findings.stream()
@@ -127,7 +127,7 @@ record ConsoleGroupPages(ConsoleRequest visit) {
         GroupLagSampleCache.Earlier before = samples.before(
                 caller.identity().text(), group, caller.authorizer().clock().nowMs());
         try {
-            return new FindingsCollector(visit.admin()).ofGroup(before.group(), group, before.passed());
+            return new ExplainFindingsCollector(visit.admin()).ofGroup(before.group(), group, before.passed());
         } catch (LograftException failed) {
             // The rest of the page matters most while the cluster is unhealthy.
             return List.of(Finding.unexplained(failed.getMessage()));

@@ -74,7 +74,7 @@ public final class ConsoleHandler implements AutoCloseable {
             routes.otherwise(request -> WebResponse.line(404, "the console is off: console.enable=false"));
             return;
         }
-        ConsoleApi api = new ConsoleApi();
+        ConsoleApiRoutes api = new ConsoleApiRoutes();
         api.views.forEach((path, view) -> routes.get("/api/" + path, page(requests, view.work())));
         api.changes.forEach((path, change) -> routes.add(
                 "POST",
@@ -176,11 +176,11 @@ public final class ConsoleHandler implements AutoCloseable {
     private WebResponse signIn(WebRequest request) {
         String cookie = authenticator.beginSession(
                 request, authenticator.caller(request).identity());
-        return json(new ConsoleApi.Done()).with("Set-Cookie", cookie);
+        return json(new ConsoleApiRoutes.Done()).with("Set-Cookie", cookie);
     }
 
     private WebResponse signOut(WebRequest request) {
-        return json(new ConsoleApi.Done()).with("Set-Cookie", authenticator.endSession(request));
+        return json(new ConsoleApiRoutes.Done()).with("Set-Cookie", authenticator.endSession(request));
     }
 
     private static WebResponse json(Record document) {

@@ -81,7 +81,7 @@ record ConsoleQueuePages(ConsoleRequest visit) {
                 QueueTextFormatter.rules(queue),
                 Finding.json(QueueFindings.of(queue, nowMs)),
                 UnfinishedQueueRecord.worst(queue).stream()
-                        .map(holdup -> blockedRecordRow(holdup, nowMs))
+                        .map(unfinished -> blockedRecordRow(unfinished, nowMs))
                         .toList(),
                 QueueTextFormatter.deadLetterTopic(queue)
                         .filter(topic -> visit.caller().may(Operation.READ, Resource.topic(topic)))
@@ -104,8 +104,10 @@ record ConsoleQueuePages(ConsoleRequest visit) {
         return mayRead && described.lag() > 0 ? queues.explain(name) : described;
     }
 
-    private static BlockedRecordRow blockedRecordRow(UnfinishedQueueRecord holdup, long nowMs) {
+    private static BlockedRecordRow blockedRecordRow(UnfinishedQueueRecord unfinished, long nowMs) {
         return new BlockedRecordRow(
-                QueueJson.heldRecord(holdup), holdup.held().key().map(QueueTextFormatter::key), holdup.waitsFor(nowMs));
+                QueueJson.heldRecord(unfinished),
+                unfinished.held().key().map(QueueTextFormatter::key),
+                unfinished.waitsFor(nowMs));
     }
 }

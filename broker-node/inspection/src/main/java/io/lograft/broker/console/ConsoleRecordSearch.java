@@ -59,7 +59,7 @@ final class ConsoleRecordSearch {
     private final ReadMemory memory;
     private final SchemaRecordDecoder decoder;
     private final RecordSearchFilter filter;
-    private final JsonFieldFilter fields;
+    private final RecordSearchJsonFilter fields;
     private final Direction direction;
     /** The page asks for one record, with as much of it as can be shown. */
     private final boolean isSingleRecord;
@@ -77,7 +77,7 @@ final class ConsoleRecordSearch {
         this.memory = memory;
         this.decoder = decoder;
         this.filter = RecordSearchFilter.of(query);
-        this.fields = JsonFieldFilter.parse(query.text("where"));
+        this.fields = RecordSearchJsonFilter.parse(query.text("where"));
         this.direction = switch (query.text("toward")) {
             case "older" -> Direction.OLDER;
             case "newer" -> Direction.NEWER;
@@ -226,9 +226,9 @@ final class ConsoleRecordSearch {
     }
 
     private boolean hasFields(ConsumerRecord record) {
-        JsonFieldFilter.MatchResult result = fields.evaluate(
-                new JsonFieldFilter.Part(record.keyBuffer(), () -> decoder.key(record)),
-                new JsonFieldFilter.Part(record.valueBuffer(), () -> decoder.value(record)));
+        RecordSearchJsonFilter.MatchResult result = fields.evaluate(
+                new RecordSearchJsonFilter.Part(record.keyBuffer(), () -> decoder.key(record)),
+                new RecordSearchJsonFilter.Part(record.valueBuffer(), () -> decoder.value(record)));
         if (!result.error().isEmpty()) {
             unsearchedCount++;
             lastError = result.error();

@@ -5,8 +5,8 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.console.ConsoleQueryParameters.Paged;
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
-import io.lograft.broker.report.FindingsCollector;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionMoveProgress;
 import io.lograft.broker.report.SentinelOptionals;
@@ -203,7 +203,7 @@ final class ConsoleTopicPages {
         try {
             TopicDescription detailed =
                     admin.describeReplicas(List.of(topic.name())).getFirst();
-            return new FindingsCollector(admin)
+            return new ExplainFindingsCollector(admin)
                     .ofPartitions(
                             detailed,
                             detailed.partitions().stream()

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Parses a filter expression of the web console's record search, such as {@code total > 100}, into a
- * {@link JsonFieldFilter}. Each instance parses one expression, on one thread.
+ * {@link RecordSearchJsonFilter}. Each instance parses one expression, on one thread.
  *
  * <pre>
  * filter    = condition { ("and" | "or") condition }

@@ -4,7 +4,7 @@ import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.SentinelOptionals;
@@ -63,11 +63,11 @@ final class AuxiliaryLogFileDump {
 
     /** Dumps a file. Returns false if its name is of no known type. */
     static boolean dump(LogDumpOutput out, String path) throws IOException {
-        String name = LogFileNames.of(path);
+        String name = LogDumpFileNames.of(path);
         if (!isKnown(name)) {
             return false;
         }
-        Optional<byte[]> content = ReadOnlyFiles.readWhole(path, CheckpointTextReader.SIZE_BYTES_MAX);
+        Optional<byte[]> content = ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX);
         if (content.isEmpty()) {
             out.notice(path, -1, -1, "the file vanished before it was read");
             return true;
@@ -77,21 +77,22 @@ final class AuxiliaryLogFileDump {
     }
 
     static boolean isKnown(String name) {
-        return LogFileNames.offset(name, LogFileNames.SNAPSHOT).isPresent()
-                || LogFileNames.offset(name, LogFileNames.TRANSACTION_INDEX).isPresent()
+        return LogDumpFileNames.offset(name, LogDumpFileNames.SNAPSHOT).isPresent()
+                || LogDumpFileNames.offset(name, LogDumpFileNames.TRANSACTION_INDEX)
+                        .isPresent()
                 || switch (name) {
-                    case LogFileNames.EPOCHS,
-                            LogFileNames.PARTITION_METADATA,
-                            LogFileNames.TRUNCATION_POINT,
-                            LogFileNames.COMPACTION,
-                            LogFileNames.TOMBSTONE_HORIZON,
-                            LogFileNames.RECOVERY_POINTS,
-                            LogFileNames.HIGH_WATERMARKS,
-                            LogFileNames.LOG_STARTS,
-                            LogFileNames.CLEANER_OFFSETS,
-                            LogFileNames.META,
-                            LogFileNames.CLEAN,
-                            LogFileNames.KAFKA_CLEAN,
+                    case LogDumpFileNames.EPOCHS,
+                            LogDumpFileNames.PARTITION_METADATA,
+                            LogDumpFileNames.TRUNCATION_POINT,
+                            LogDumpFileNames.COMPACTION,
+                            LogDumpFileNames.TOMBSTONE_HORIZON,
+                            LogDumpFileNames.RECOVERY_POINTS,
+                            LogDumpFileNames.HIGH_WATERMARKS,
+                            LogDumpFileNames.LOG_STARTS,
+                            LogDumpFileNames.CLEANER_OFFSETS,
+                            LogDumpFileNames.META,
+                            LogDumpFileNames.CLEAN,
+                            LogDumpFileNames.KAFKA_CLEAN,
                             "boot-id",
                             "failed-boot-id",
                             "lost-producers",
@@ -102,24 +103,24 @@ final class AuxiliaryLogFileDump {
     }
 
     private static void dump(LogDumpOutput out, String path, String name, byte[] content) {
-        OptionalLong snapshot = LogFileNames.offset(name, LogFileNames.SNAPSHOT);
+        OptionalLong snapshot = LogDumpFileNames.offset(name, LogDumpFileNames.SNAPSHOT);
         if (snapshot.isPresent()) {
             snapshot(out, path, content, snapshot.getAsLong());
             return;
         }
-        if (name.endsWith(LogFileNames.TRANSACTION_INDEX)) {
+        if (name.endsWith(LogDumpFileNames.TRANSACTION_INDEX)) {
             aborts(out, path, content);
             return;
         }
         switch (name) {
-            case LogFileNames.EPOCHS -> epochs(out, path, content);
-            case LogFileNames.TRUNCATION_POINT -> truncationPoint(out, path, content);
-            case LogFileNames.RECOVERY_POINTS,
-                    LogFileNames.HIGH_WATERMARKS,
-                    LogFileNames.LOG_STARTS,
-                    LogFileNames.CLEANER_OFFSETS -> offsets(out, path, content);
-            case LogFileNames.PARTITION_METADATA, LogFileNames.COMPACTION -> fields(out, path, name, content);
-            case LogFileNames.META -> properties(out, path, content);
+            case LogDumpFileNames.EPOCHS -> epochs(out, path, content);
+            case LogDumpFileNames.TRUNCATION_POINT -> truncationPoint(out, path, content);
+            case LogDumpFileNames.RECOVERY_POINTS,
+                    LogDumpFileNames.HIGH_WATERMARKS,
+                    LogDumpFileNames.LOG_STARTS,
+                    LogDumpFileNames.CLEANER_OFFSETS -> offsets(out, path, content);
+            case LogDumpFileNames.PARTITION_METADATA, LogDumpFileNames.COMPACTION -> fields(out, path, name, content);
+            case LogDumpFileNames.META -> properties(out, path, content);
             default -> mark(out, path, content);
         }
     }
@@ -134,7 +135,7 @@ final class AuxiliaryLogFileDump {
                     "the snapshot is empty, because the disk was full when it was written: the broker recreates it");
             return;
         }
-        if (ProducerSnapshot.decode(content).isEmpty()) {
+        if (ProducerSnapshotCodec.decode(content).isEmpty()) {
             out.problem(path, 0, -1, "version, checksum or count do not fit the " + content.length + " bytes");
             return;
         }
@@ -206,7 +207,7 @@ final class AuxiliaryLogFileDump {
     private static void epochs(LogDumpOutput out, String path, byte[] content) {
         out.file(path, "leader-epochs", content.length);
         Optional<EpochHistory> history =
-                CheckpointTextReader.checkpoint(content).flatMap(EpochHistory::parse);
+                LogDumpTextFileReader.checkpoint(content).flatMap(EpochHistory::parse);
         if (history.isEmpty()) {
             out.problem(
                     path, 0, -1, "not a version 0 checkpoint with the stated number of entries, both numbers rising");
@@ -219,8 +220,8 @@ final class AuxiliaryLogFileDump {
 
     private static void truncationPoint(LogDumpOutput out, String path, byte[] content) {
         out.file(path, "truncation-point", content.length);
-        List<String> lines = CheckpointTextReader.checkpoint(content).orElse(List.of());
-        OptionalLong offset = lines.size() == 1 ? CheckpointTextReader.number(lines.getFirst()) : OptionalLong.empty();
+        List<String> lines = LogDumpTextFileReader.checkpoint(content).orElse(List.of());
+        OptionalLong offset = lines.size() == 1 ? LogDumpTextFileReader.number(lines.getFirst()) : OptionalLong.empty();
         if (offset.isEmpty()) {
             out.problem(path, 0, -1, "not a version 0 checkpoint with one offset");
             return;
@@ -234,15 +235,16 @@ final class AuxiliaryLogFileDump {
             out.notice(path, 0, -1, "the checkpoint is empty, as Kafka creates it; Lograft treats it as missing");
             return;
         }
-        Optional<List<String>> lines = CheckpointTextReader.checkpoint(content);
+        Optional<List<String>> lines = LogDumpTextFileReader.checkpoint(content);
         if (lines.isEmpty()) {
             out.problem(path, 0, -1, "not a version 0 checkpoint with the stated number of entries");
             return;
         }
         for (int i = 0; i < lines.get().size(); i++) {
             String[] fields = lines.get().get(i).split(" ", -1);
-            OptionalLong partition = fields.length == 3 ? CheckpointTextReader.number(fields[1]) : OptionalLong.empty();
-            OptionalLong offset = fields.length == 3 ? CheckpointTextReader.number(fields[2]) : OptionalLong.empty();
+            OptionalLong partition =
+                    fields.length == 3 ? LogDumpTextFileReader.number(fields[1]) : OptionalLong.empty();
+            OptionalLong offset = fields.length == 3 ? LogDumpTextFileReader.number(fields[2]) : OptionalLong.empty();
             if (partition.isEmpty() || offset.isEmpty()) {
                 out.problem(path, -1, -1, "line " + (i + 3) + " is not a topic, a partition and an offset");
                 return;
@@ -291,6 +293,6 @@ final class AuxiliaryLogFileDump {
     private static void mark(LogDumpOutput out, String path, byte[] content) {
         out.file(path, "mark", content.length);
         String value = new String(content, StandardCharsets.UTF_8).strip();
-        out.content("property", new Property(LogFileNames.of(path), Optional.of(value)));
+        out.content("property", new Property(LogDumpFileNames.of(path), Optional.of(value)));
     }
 }

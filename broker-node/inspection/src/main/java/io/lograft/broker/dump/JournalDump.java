@@ -59,8 +59,8 @@ final class JournalDump {
 
     /** Dumps a journal or a mark. Returns false if the file's name is that of neither. */
     boolean dump(String path) throws IOException {
-        Optional<JournalId> journal = JournalId.ofFile(LogFileNames.of(path));
-        Optional<JournaledSegmentMark> mark = JournaledSegmentMark.parse(LogFileNames.of(path));
+        Optional<JournalId> journal = JournalId.ofFile(LogDumpFileNames.of(path));
+        Optional<JournaledSegmentMark> mark = JournaledSegmentMark.parse(LogDumpFileNames.of(path));
         if (journal.isPresent()) {
             journal(path, journal.get());
         }
@@ -74,7 +74,7 @@ final class JournalDump {
         out.file(path, "journal-mark", 0);
         out.content(new LogDumpEntry(
                 "journal-mark", new MarkFields(mark.journal().toString(), mark.number(), mark.segmentBase())));
-        String partition = LogFileNames.parent(path);
+        String partition = LogDumpFileNames.parent(path);
         String reliance = "the partition relies on " + mark.journal().fileName();
         if (ReadOnlyFiles.exists(journalOf(partition, mark))) {
             summaryOf(partition, mark)
@@ -86,7 +86,7 @@ final class JournalDump {
     }
 
     private static String journalOf(String partition, JournaledSegmentMark mark) {
-        return LogFileNames.parent(partition) + "/" + mark.journal().fileName();
+        return LogDumpFileNames.parent(partition) + "/" + mark.journal().fileName();
     }
 
     private void journal(String path, JournalId id) throws IOException {

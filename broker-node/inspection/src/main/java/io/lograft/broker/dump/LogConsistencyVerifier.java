@@ -1,6 +1,6 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
@@ -38,7 +38,8 @@ final class LogConsistencyVerifier {
 
     /** Registers a producer snapshot's entries for comparison with the batches. Returns false if there are too many. */
     boolean expectSnapshot(String path, byte[] snapshot) {
-        List<ProducerStates.Entry> entries = ProducerSnapshot.decode(snapshot).orElse(List.of());
+        List<ProducerStates.Entry> entries =
+                ProducerSnapshotCodec.decode(snapshot).orElse(List.of());
         if (producers.size() + entries.size() > SNAPSHOT_ENTRIES_MAX) {
             return false;
         }
@@ -122,7 +123,7 @@ final class LogConsistencyVerifier {
         boolean isBelowStart =
                 epochsPassed == 0 && (!context.isClean() || frame.lastOffset() < context.logStartOffset());
         if (expected != epoch && !isBelowStart) {
-            String checkpoint = context.directory() + "/" + LogFileNames.EPOCHS;
+            String checkpoint = context.directory() + "/" + LogDumpFileNames.EPOCHS;
             out.problem(
                     checkpoint,
                     -1,
@@ -130,7 +131,7 @@ final class LogConsistencyVerifier {
                     "the checkpoint says leader epoch " + expected
                             + " for offset " + frame.baseOffset() + ", the batch at position " + frame.position()
                             + " of "
-                            + LogFileNames.of(path) + " has " + epoch);
+                            + LogDumpFileNames.of(path) + " has " + epoch);
         }
     }
 
@@ -150,7 +151,8 @@ final class LogConsistencyVerifier {
                     "the snapshot says producer " + expected.producerId()
                             + ", epoch " + expected.epoch() + ", sequence " + expected.lastSequence()
                             + ", the batch at position "
-                            + frame.position() + " of " + LogFileNames.of(path) + " has " + header.producerId() + ", "
+                            + frame.position() + " of " + LogDumpFileNames.of(path) + " has " + header.producerId()
+                            + ", "
                             + header.producerEpoch() + ", " + header.lastSequence());
         }
     }

@@ -64,14 +64,14 @@ public final class LogDump {
     }
 
     private static boolean isPartition(List<String> names) {
-        return names.contains(LogFileNames.PARTITION_METADATA)
-                || !LogFileNames.offsets(names, LogFileNames.LOG).isEmpty();
+        return names.contains(LogDumpFileNames.PARTITION_METADATA)
+                || !LogDumpFileNames.offsets(names, LogDumpFileNames.LOG).isEmpty();
     }
 
     private static boolean isLogDirectory(List<String> names) {
-        return names.contains(LogFileNames.META)
-                || names.contains(LogFileNames.RECOVERY_POINTS)
-                || names.stream().anyMatch(LogFileNames::isPartition);
+        return names.contains(LogDumpFileNames.META)
+                || names.contains(LogDumpFileNames.RECOVERY_POINTS)
+                || names.stream().anyMatch(LogDumpFileNames::isPartition);
     }
 
     /** The files of a log directory, then its partitions; directories that wait for deletion are only named. */
@@ -90,7 +90,7 @@ public final class LogDump {
             if (!ReadOnlyFiles.isDirectory(child)) {
                 continue;
             }
-            if (LogFileNames.isPartition(name)) {
+            if (LogDumpFileNames.isPartition(name)) {
                 PartitionDump.dump(out, journals, child);
             } else if (name.matches(".*-(new|delete|future|copying|stray)")) {
                 out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
@@ -123,8 +123,8 @@ public final class LogDump {
     }
 
     private void file(String path) throws IOException {
-        String name = LogFileNames.of(path);
-        OptionalLong base = LogFileNames.leadingOffset(name);
+        String name = LogDumpFileNames.of(path);
+        OptionalLong base = LogDumpFileNames.leadingOffset(name);
         if (AuxiliaryLogFileDump.dump(out, path) || journals.dump(path)) {
             return;
         }
@@ -135,23 +135,23 @@ public final class LogDump {
         } else if (base.isPresent() && isIndex(name)) {
             index(path, name, base.getAsLong());
         } else if (base.isPresent()) {
-            new PartitionDump(out, journals, LogFileNames.parent(path)).dumpSegment(base.getAsLong(), name);
+            new PartitionDump(out, journals, LogDumpFileNames.parent(path)).dumpSegment(base.getAsLong(), name);
         } else {
             throw new IOException(path + " is not a known type of file");
         }
     }
 
     private static boolean isIndex(String name) {
-        return name.endsWith(LogFileNames.OFFSET_INDEX) || name.endsWith(LogFileNames.TIME_INDEX);
+        return name.endsWith(LogDumpFileNames.OFFSET_INDEX) || name.endsWith(LogDumpFileNames.TIME_INDEX);
     }
 
     /** An index is checked against its segment, which is walked for that. */
     private void index(String path, String name, long base) throws IOException {
-        String log = LogFileNames.stem(name) + LogFileNames.LOG;
+        String log = LogDumpFileNames.stem(name) + LogDumpFileNames.LOG;
         if (!options.isVerifying()) {
             IndexDump.dump(out, path, base);
-        } else if (ReadOnlyFiles.exists(LogFileNames.parent(path) + "/" + log)) {
-            new PartitionDump(out, journals, LogFileNames.parent(path)).dumpSegment(base, log);
+        } else if (ReadOnlyFiles.exists(LogDumpFileNames.parent(path) + "/" + log)) {
+            new PartitionDump(out, journals, LogDumpFileNames.parent(path)).dumpSegment(base, log);
         } else {
             throw new IOException(path + " cannot be checked without " + log + " beside it");
         }

@@ -1,7 +1,7 @@
 package io.lograft.broker.dump;
 
 import io.lograft.broker.log.io.ReadOnlyFiles;
-import io.lograft.metadata.ratis.MetadataFileReader;
+import io.lograft.metadata.ratis.RaftLogAndStoreReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,11 +28,11 @@ final class MetadataDump {
 
     /** Returns whether the path is a metadata directory, or one of its subdirectories that can be dumped alone. */
     static boolean isMetadata(String path) throws IOException {
-        return MetadataFileReader.isStore(path) || !groups(path).isEmpty() || isGroup(path);
+        return RaftLogAndStoreReader.isStore(path) || !groups(path).isEmpty() || isGroup(path);
     }
 
     static boolean isRaftLog(String name) {
-        return MetadataFileReader.isRaftLog(name);
+        return RaftLogAndStoreReader.isRaftLog(name);
     }
 
     private static boolean isGroup(String path) {
@@ -50,7 +50,7 @@ final class MetadataDump {
     }
 
     void dump(String path) throws IOException {
-        if (MetadataFileReader.isStore(path)) {
+        if (RaftLogAndStoreReader.isStore(path)) {
             store(path);
             return;
         }
@@ -58,7 +58,7 @@ final class MetadataDump {
             group(path);
             return;
         }
-        AuxiliaryLogFileDump.dump(out, path + "/" + LogFileNames.META);
+        AuxiliaryLogFileDump.dump(out, path + "/" + LogDumpFileNames.META);
         for (String group : groups(path)) {
             group(group);
         }
@@ -71,7 +71,7 @@ final class MetadataDump {
         String current = path + "/current/";
         List<String> names = new ArrayList<>(ReadOnlyFiles.list(current).orElse(List.of()));
         names.removeIf(name -> !isRaftLog(name));
-        names.sort(Comparator.comparingLong(MetadataFileReader::firstIndex));
+        names.sort(Comparator.comparingLong(RaftLogAndStoreReader::firstIndex));
         for (String name : names) {
             dumpRaftLog(current + name);
         }
@@ -93,9 +93,9 @@ final class MetadataDump {
             return;
         }
         out.file(path, "raft-log", -1);
-        boolean isOpen = MetadataFileReader.isOpen(path);
+        boolean isOpen = RaftLogAndStoreReader.isOpen(path);
         try {
-            MetadataFileReader.readRaftLog(path, entry -> entry(path, entry));
+            RaftLogAndStoreReader.readRaftLog(path, entry -> entry(path, entry));
         } catch (IOException e) {
             String text = "entries end before index " + nextIndex + ": " + e.getMessage();
             if (!ReadOnlyFiles.exists(path)) {
@@ -108,7 +108,7 @@ final class MetadataDump {
         }
     }
 
-    private void entry(String path, MetadataFileReader.RaftEntry entry) {
+    private void entry(String path, RaftLogAndStoreReader.RaftEntry entry) {
         if (nextIndex >= 0 && entry.index() != nextIndex) {
             out.problem(path, -1, entry.index(), "index " + entry.index() + " follows " + (nextIndex - 1));
         }
@@ -121,9 +121,9 @@ final class MetadataDump {
     /** Dumps a store or a checkpoint. It retries, because the voter may delete RocksDB files during the read. */
     private void store(String path) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            List<MetadataFileReader.StoredRecord> records = new ArrayList<>();
+            List<RaftLogAndStoreReader.StoredRecord> records = new ArrayList<>();
             try {
-                var position = MetadataFileReader.readStore(path, records::add);
+                var position = RaftLogAndStoreReader.readStore(path, records::add);
                 out.file(path, "metadata-store", -1);
                 out.content("metadata-position", position);
                 records.forEach(stored -> out.content("metadata-record", stored));

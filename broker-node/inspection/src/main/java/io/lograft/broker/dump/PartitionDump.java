@@ -68,7 +68,7 @@ final class PartitionDump {
             long base = bases.get(i);
             long next = i + 1 < bases.size() ? bases.get(i + 1) : Long.MAX_VALUE;
             if (options.isInRange(base, Math.max(base, next - 1))) {
-                segments.dump(directory + "/" + LogFileNames.offsetName(base, LogFileNames.LOG), base);
+                segments.dump(directory + "/" + LogDumpFileNames.offsetName(base, LogDumpFileNames.LOG), base);
                 if (!options.isVerifying()) {
                     indexes(base);
                 }
@@ -99,18 +99,20 @@ final class PartitionDump {
 
     private void sideFile(String name) throws IOException {
         String path = directory + "/" + name;
-        boolean isOfSegment = LogFileNames.offset(name, LogFileNames.LOG).isPresent()
-                || LogFileNames.offset(name, LogFileNames.OFFSET_INDEX).isPresent()
-                || LogFileNames.offset(name, LogFileNames.TIME_INDEX).isPresent();
+        boolean isOfSegment = LogDumpFileNames.offset(name, LogDumpFileNames.LOG)
+                        .isPresent()
+                || LogDumpFileNames.offset(name, LogDumpFileNames.OFFSET_INDEX).isPresent()
+                || LogDumpFileNames.offset(name, LogDumpFileNames.TIME_INDEX).isPresent();
         if (isOfSegment || (!AuxiliaryLogFileDump.dump(out, path) && !journals.dump(path) && !isLeftover(name))) {
             if (!isOfSegment) {
                 out.notice(path, -1, -1, "not a file of a partition");
             }
             return;
         }
-        boolean isSnapshot = LogFileNames.offset(name, LogFileNames.SNAPSHOT).isPresent();
+        boolean isSnapshot =
+                LogDumpFileNames.offset(name, LogDumpFileNames.SNAPSHOT).isPresent();
         if (isSnapshot && options.isVerifying() && !options.hasRange()) {
-            Optional<byte[]> content = ReadOnlyFiles.readWhole(path, CheckpointTextReader.SIZE_BYTES_MAX);
+            Optional<byte[]> content = ReadOnlyFiles.readWhole(path, LogDumpTextFileReader.SIZE_BYTES_MAX);
             if (content.isPresent() && !checks.expectSnapshot(path, content.get())) {
                 out.notice(path, -1, -1, "too many producers to be compared with the log; checked for itself only");
             }
@@ -134,19 +136,19 @@ final class PartitionDump {
     }
 
     private void indexes(long base) throws IOException {
-        IndexDump.dump(out, directory + "/" + LogFileNames.offsetName(base, LogFileNames.OFFSET_INDEX), base);
-        IndexDump.dump(out, directory + "/" + LogFileNames.offsetName(base, LogFileNames.TIME_INDEX), base);
+        IndexDump.dump(out, directory + "/" + LogDumpFileNames.offsetName(base, LogDumpFileNames.OFFSET_INDEX), base);
+        IndexDump.dump(out, directory + "/" + LogDumpFileNames.offsetName(base, LogDumpFileNames.TIME_INDEX), base);
     }
 
     /** Flushed records must still be there; a truncation meanwhile lowers that bound. */
     private void checkEnd() throws IOException {
         long end = checks.nextOffset();
-        boolean isPartition = LogFileNames.isPartition(LogFileNames.of(directory));
+        boolean isPartition = LogDumpFileNames.isPartition(LogDumpFileNames.of(directory));
         if (options.hasRange() || !isPartition || context.durableOffset() <= end) {
             return;
         }
         long durable = PartitionDumpContext.durableOffset(
-                LogFileNames.parent(directory), LogFileNames.of(directory), directory);
+                LogDumpFileNames.parent(directory), LogDumpFileNames.of(directory), directory);
         if (Math.min(durable, context.durableOffset()) > end) {
             out.problem(
                     directory,

@@ -32,24 +32,25 @@ record PartitionDumpContext(
         Optional<EpochHistory> epochs) {
 
     static PartitionDumpContext of(String directory, boolean isCompacted, long journaledFrom) throws IOException {
-        String name = LogFileNames.of(directory);
-        String parent = LogFileNames.parent(directory);
+        String name = LogDumpFileNames.of(directory);
+        String parent = LogDumpFileNames.parent(directory);
         List<String> names = ReadOnlyFiles.list(directory).orElse(List.of());
-        boolean isPartition = LogFileNames.isPartition(name);
+        boolean isPartition = LogDumpFileNames.isPartition(name);
         long durable = isPartition ? Math.min(journaledFrom, durableOffset(parent, name, directory)) : 0;
-        boolean isClean = ReadOnlyFiles.exists(parent + "/" + LogFileNames.CLEAN)
-                || ReadOnlyFiles.exists(parent + "/" + LogFileNames.KAFKA_CLEAN);
-        long recoveryPoint =
-                isPartition ? CheckpointTextReader.checkpointed(parent + "/" + LogFileNames.RECOVERY_POINTS, name) : 0;
-        Optional<EpochHistory> epochs = CheckpointTextReader.checkpoint(directory + "/" + LogFileNames.EPOCHS)
+        boolean isClean = ReadOnlyFiles.exists(parent + "/" + LogDumpFileNames.CLEAN)
+                || ReadOnlyFiles.exists(parent + "/" + LogDumpFileNames.KAFKA_CLEAN);
+        long recoveryPoint = isPartition
+                ? LogDumpTextFileReader.checkpointed(parent + "/" + LogDumpFileNames.RECOVERY_POINTS, name)
+                : 0;
+        Optional<EpochHistory> epochs = LogDumpTextFileReader.checkpoint(directory + "/" + LogDumpFileNames.EPOCHS)
                 .flatMap(EpochHistory::parse);
         return new PartitionDumpContext(
                 directory,
-                LogFileNames.offsets(names, LogFileNames.LOG),
+                LogDumpFileNames.offsets(names, LogDumpFileNames.LOG),
                 isPartition && isClean,
                 durable,
                 isCompacted ? Long.MAX_VALUE : compactedTo(parent, name, directory, isPartition),
-                isPartition ? CheckpointTextReader.checkpointed(parent + "/" + LogFileNames.LOG_STARTS, name) : 0,
+                isPartition ? LogDumpTextFileReader.checkpointed(parent + "/" + LogDumpFileNames.LOG_STARTS, name) : 0,
                 Math.min(recoveryPoint, durable),
                 epochs);
     }
@@ -59,41 +60,45 @@ record PartitionDumpContext(
      * point.
      */
     static long durableOffset(String logDirectory, String name, String directory) throws IOException {
-        long flushed = CheckpointTextReader.checkpointed(logDirectory + "/" + LogFileNames.RECOVERY_POINTS, name);
-        long committed = CheckpointTextReader.checkpointed(logDirectory + "/" + LogFileNames.HIGH_WATERMARKS, name);
+        long flushed = LogDumpTextFileReader.checkpointed(logDirectory + "/" + LogDumpFileNames.RECOVERY_POINTS, name);
+        long committed =
+                LogDumpTextFileReader.checkpointed(logDirectory + "/" + LogDumpFileNames.HIGH_WATERMARKS, name);
         long known = Math.max(flushed, committed);
-        String truncation = directory + "/" + LogFileNames.TRUNCATION_POINT;
+        String truncation = directory + "/" + LogDumpFileNames.TRUNCATION_POINT;
         if (!ReadOnlyFiles.exists(truncation)) {
             return known;
         }
-        List<String> lines = CheckpointTextReader.checkpoint(truncation).orElse(List.of());
-        OptionalLong offset = lines.size() == 1 ? CheckpointTextReader.number(lines.getFirst()) : OptionalLong.empty();
+        List<String> lines = LogDumpTextFileReader.checkpoint(truncation).orElse(List.of());
+        OptionalLong offset = lines.size() == 1 ? LogDumpTextFileReader.number(lines.getFirst()) : OptionalLong.empty();
         return Math.min(known, offset.orElse(0));
     }
 
     private static long compactedTo(String parent, String name, String directory, boolean isPartition)
             throws IOException {
-        Optional<byte[]> own =
-                ReadOnlyFiles.readWhole(directory + "/" + LogFileNames.COMPACTION, CheckpointTextReader.SIZE_BYTES_MAX);
+        Optional<byte[]> own = ReadOnlyFiles.readWhole(
+                directory + "/" + LogDumpFileNames.COMPACTION, LogDumpTextFileReader.SIZE_BYTES_MAX);
         if (own.isPresent()) {
             // Even if the file is damaged, its presence shows that the log is compacted.
-            return CheckpointTextReader.field(own.get(), "cleaned_to").orElse(Long.MAX_VALUE);
+            return LogDumpTextFileReader.field(own.get(), "cleaned_to").orElse(Long.MAX_VALUE);
         }
-        return isPartition ? CheckpointTextReader.checkpointed(parent + "/" + LogFileNames.CLEANER_OFFSETS, name) : 0;
+        return isPartition
+                ? LogDumpTextFileReader.checkpointed(parent + "/" + LogDumpFileNames.CLEANER_OFFSETS, name)
+                : 0;
     }
 
     /** Returns true if the partition belongs to {@code __consumer_offsets}. */
     boolean isGroupLog() {
-        return isOfTopic(LogFileNames.GROUP_LOG);
+        return isOfTopic(LogDumpFileNames.GROUP_LOG);
     }
 
     boolean isQueueLog() {
-        return isOfTopic(LogFileNames.QUEUE_LOG);
+        return isOfTopic(LogDumpFileNames.QUEUE_LOG);
     }
 
     private boolean isOfTopic(String topic) {
-        String name = LogFileNames.of(directory);
-        return LogFileNames.isPartition(name) && LogFileNames.topic(name).equals(topic);
+        String name = LogDumpFileNames.of(directory);
+        return LogDumpFileNames.isPartition(name)
+                && LogDumpFileNames.topic(name).equals(topic);
     }
 
     boolean isActive(long base) {

@@ -3,7 +3,7 @@ package io.lograft.broker.dump;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
 import io.lograft.broker.log.state.AbortedTransaction;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
@@ -55,7 +55,7 @@ final class RemoteStorageObjectDump {
 
     static void dump(LogDumpOutput out, String path) throws IOException {
         RemoteObjectKeys.Name name =
-                RemoteObjectKeys.parse(LogFileNames.of(path)).orElseThrow();
+                RemoteObjectKeys.parse(LogDumpFileNames.of(path)).orElseThrow();
         Optional<ReadOnlyFile> opened = name.isWhole() ? ReadOnlyFiles.open(path) : Optional.empty();
         if (opened.isEmpty()) {
             out.notice(path, -1, -1, "the object is being written, or was deleted");
@@ -75,7 +75,8 @@ final class RemoteStorageObjectDump {
 
     private void manifest(ReadOnlyFile file) throws IOException, ObjectStoreException {
         out.file(path, "remote-manifest", file.sizeBytes());
-        RemoteManifest manifest = RemoteManifestCodec.decode(LogFileNames.of(path), read(file, 0, file.sizeBytes()));
+        RemoteManifest manifest =
+                RemoteManifestCodec.decode(LogDumpFileNames.of(path), read(file, 0, file.sizeBytes()));
         out.content(
                 "manifest",
                 new ManifestHead(
@@ -92,7 +93,7 @@ final class RemoteStorageObjectDump {
 
     private void page(ReadOnlyFile file) throws IOException, ObjectStoreException {
         out.file(path, "remote-page", file.sizeBytes());
-        RemoteManifestCodec.decodePage(LogFileNames.of(path), read(file, 0, file.sizeBytes()))
+        RemoteManifestCodec.decodePage(LogDumpFileNames.of(path), read(file, 0, file.sizeBytes()))
                 .forEach(this::entry);
     }
 
@@ -104,11 +105,11 @@ final class RemoteStorageObjectDump {
                         entry.nextOffset(),
                         entry.sizeBytes(),
                         entry.maxTimestampMs(),
-                        LogFileNames.of(entry.key())));
+                        LogDumpFileNames.of(entry.key())));
     }
 
     private void object(ReadOnlyFile file, long baseOffset) throws IOException, ObjectStoreException {
-        String key = LogFileNames.of(path);
+        String key = LogDumpFileNames.of(path);
         long storedBytes = file.sizeBytes();
         out.file(path, "remote-object", storedBytes);
         byte[] last =
@@ -134,7 +135,7 @@ final class RemoteStorageObjectDump {
                     new Aborted(aborted.producerId(), aborted.firstOffset(), aborted.markerOffset()));
         }
         byte[] snapshot = read(file, trailer.sizeBytes() + trailer.indexBytes(), trailer.producerBytes());
-        for (ProducerStates.Entry producer : ProducerSnapshot.decode(snapshot)
+        for (ProducerStates.Entry producer : ProducerSnapshotCodec.decode(snapshot)
                 .orElseThrow(() -> ObjectStoreException.damaged(key, "the checksum of the producers does not match"))) {
             out.content(
                     "producer",

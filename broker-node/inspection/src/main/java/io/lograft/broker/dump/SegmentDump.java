@@ -52,7 +52,7 @@ final class SegmentDump {
     static void dumpBatches(LogDumpOutput out, ReadOnlyFile file, long baseOffset, long position, long sizeBytes)
             throws IOException {
         PartitionDumpContext alone = new PartitionDumpContext(
-                LogFileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());
+                LogDumpFileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());
         SegmentDump dump = new SegmentDump(out, alone, new LogConsistencyVerifier(out, alone));
         dump.path = file.path();
         dump.base = baseOffset;
@@ -66,7 +66,7 @@ final class SegmentDump {
         suspect = null;
         isTorn = false;
         if (!options.isVerifying()) {
-            try (OffsetIndexLookup seek = OffsetIndexLookup.open(path)) {
+            try (LogDumpOffsetIndexLookup seek = LogDumpOffsetIndexLookup.open(path)) {
                 dump(Optional.empty(), seek);
             }
             return !isTorn;
@@ -78,7 +78,7 @@ final class SegmentDump {
         return !isTorn;
     }
 
-    private void dump(Optional<SegmentIndexVerifier> indexes, OffsetIndexLookup seek) throws IOException {
+    private void dump(Optional<SegmentIndexVerifier> indexes, LogDumpOffsetIndexLookup seek) throws IOException {
         Optional<ReadOnlyFile> opened = ReadOnlyFiles.open(path);
         if (opened.isEmpty()) {
             out.notice(path, -1, base, "the file vanished before it was read; retention deletes old segments");

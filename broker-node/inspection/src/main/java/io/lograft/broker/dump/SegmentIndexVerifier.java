@@ -22,8 +22,8 @@ final class SegmentIndexVerifier implements Closeable {
     private final LogDumpOutput out;
     private final long base;
     private final boolean isClosed;
-    private final Optional<IndexEntryCursor> offsets;
-    private final Optional<IndexEntryCursor> times;
+    private final Optional<LogDumpIndexCursor> offsets;
+    private final Optional<LogDumpIndexCursor> times;
     private boolean hasOffsetEntry;
     private boolean hasTimeEntry;
     private long lastRelativeOffset = -1;
@@ -35,8 +35,8 @@ final class SegmentIndexVerifier implements Closeable {
             LogDumpOutput out,
             long base,
             boolean isClosed,
-            Optional<IndexEntryCursor> offsets,
-            Optional<IndexEntryCursor> times) {
+            Optional<LogDumpIndexCursor> offsets,
+            Optional<LogDumpIndexCursor> times) {
         this.out = out;
         this.base = base;
         this.isClosed = isClosed;
@@ -52,24 +52,24 @@ final class SegmentIndexVerifier implements Closeable {
      */
     static SegmentIndexVerifier open(LogDumpOutput out, String logPath, long base, boolean isClosed)
             throws IOException {
-        String stem = LogFileNames.stem(logPath);
+        String stem = LogDumpFileNames.stem(logPath);
         SegmentIndexVerifier checks = new SegmentIndexVerifier(
                 out,
                 base,
                 isClosed,
-                open(out, stem + LogFileNames.OFFSET_INDEX, base, IndexEntryCursor.OFFSET_ENTRY_BYTES),
-                open(out, stem + LogFileNames.TIME_INDEX, base, IndexEntryCursor.TIME_ENTRY_BYTES));
+                open(out, stem + LogDumpFileNames.OFFSET_INDEX, base, LogDumpIndexCursor.OFFSET_ENTRY_BYTES),
+                open(out, stem + LogDumpFileNames.TIME_INDEX, base, LogDumpIndexCursor.TIME_ENTRY_BYTES));
         checks.nextOffsetEntry();
         checks.nextTimeEntry();
         return checks;
     }
 
-    private static Optional<IndexEntryCursor> open(LogDumpOutput out, String path, long base, int entryBytes)
+    private static Optional<LogDumpIndexCursor> open(LogDumpOutput out, String path, long base, int entryBytes)
             throws IOException {
-        Optional<IndexEntryCursor> cursor = IndexEntryCursor.open(path, entryBytes);
+        Optional<LogDumpIndexCursor> cursor = LogDumpIndexCursor.open(path, entryBytes);
         if (cursor.isEmpty()) {
             if (ReadOnlyFiles.exists(
-                    LogFileNames.parent(path) + "/" + LogFileNames.offsetName(base, LogFileNames.LOG))) {
+                    LogDumpFileNames.parent(path) + "/" + LogDumpFileNames.offsetName(base, LogDumpFileNames.LOG))) {
                 out.notice(path, -1, base, "the index is missing; the broker rebuilds it when it opens the log");
             }
             return cursor;
@@ -119,7 +119,7 @@ final class SegmentIndexVerifier implements Closeable {
     }
 
     private boolean checkOffsetEntry(DumpedBatch frame) {
-        IndexEntryCursor entry = offsets.get();
+        LogDumpIndexCursor entry = offsets.get();
         long offset = base + entry.key();
         boolean fits = Integer.toUnsignedLong(entry.value()) == frame.position() && offset == frame.lastOffset();
         if (!fits) {
@@ -129,7 +129,7 @@ final class SegmentIndexVerifier implements Closeable {
     }
 
     private void checkTimeEntry(DumpedBatch frame) {
-        IndexEntryCursor entry = times.get();
+        LogDumpIndexCursor entry = times.get();
         long offset = base + entry.value();
         if (entry.key() <= lastTimestampMs) {
             problem(entry, offset, "timestamp " + entry.key() + " is not greater than in the previous entry");
@@ -176,7 +176,7 @@ final class SegmentIndexVerifier implements Closeable {
         }
     }
 
-    private void beyond(IndexEntryCursor entry, long offset, boolean isTorn) {
+    private void beyond(LogDumpIndexCursor entry, long offset, boolean isTorn) {
         String text = "entry " + entry.index() + ": offset " + offset + " lies beyond the end of the log";
         if (isTorn) {
             out.notice(entry.path(), entry.position(), offset, text);
@@ -185,7 +185,7 @@ final class SegmentIndexVerifier implements Closeable {
         }
     }
 
-    private void problem(IndexEntryCursor entry, long offset, String text) {
+    private void problem(LogDumpIndexCursor entry, long offset, String text) {
         out.problem(entry.path(), entry.position(), offset, "entry " + entry.index() + ": " + text);
     }
 

@@ -41,10 +41,10 @@ final class TransactionIndexVerifier {
 
     /** The next segment; only a closed one has all its aborts in its index. */
     void segment(String path, boolean isClosed) throws IOException {
-        indexPath = LogFileNames.stem(path) + LogFileNames.TRANSACTION_INDEX;
+        indexPath = LogDumpFileNames.stem(path) + LogDumpFileNames.TRANSACTION_INDEX;
         isIndexDue = isClosed;
         indexed.clear();
-        ReadOnlyFiles.readWhole(indexPath, CheckpointTextReader.SIZE_BYTES_MAX)
+        ReadOnlyFiles.readWhole(indexPath, LogDumpTextFileReader.SIZE_BYTES_MAX)
                 .ifPresent(content ->
                         AbortIndex.entriesOf(content).forEach(entry -> indexed.put(entry.markerOffset(), entry)));
     }

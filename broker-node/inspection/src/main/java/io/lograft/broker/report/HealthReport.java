@@ -35,7 +35,8 @@ public record HealthReport(
     public static HealthReport collect(Admin admin) {
         ClusterDescription cluster = admin.describeCluster();
         Optional<QuorumDescription> quorum = tryQuery(admin::describeQuorum);
-        boolean isHealthy = ClusterHealth.findings(cluster, quorum, Map.of()).isEmpty();
+        boolean isHealthy =
+                ClusterHealthDescriber.findings(cluster, quorum, Map.of()).isEmpty();
         return new HealthReport(
                 cluster,
                 quorum,
@@ -64,12 +65,12 @@ public record HealthReport(
         Map<Problem, Duration> ages = new EnumMap<>(Problem.class);
         since.forEach(
                 (problem, time) -> ages.put(problem, now.isAfter(time) ? Duration.between(time, now) : Duration.ZERO));
-        return withBrokerFindings(ClusterHealth.findings(cluster, quorum, ages), now);
+        return withBrokerFindings(ClusterHealthDescriber.findings(cluster, quorum, ages), now);
     }
 
     /** Returns one sentence for each problem, without the durations from {@link #since}. */
     public List<String> findingsWithoutAges(Instant now) {
-        return withBrokerFindings(ClusterHealth.findings(cluster, quorum, Map.of()), now);
+        return withBrokerFindings(ClusterHealthDescriber.findings(cluster, quorum, Map.of()), now);
     }
 
     private List<String> withBrokerFindings(List<String> others, Instant now) {

@@ -178,10 +178,10 @@ public final class QueueJson {
         return all.stream().mapToLong(count).sum();
     }
 
-    public static HeldRecord heldRecord(UnfinishedQueueRecord holdup) {
-        QueueDescription.Held held = holdup.held();
+    public static HeldRecord heldRecord(UnfinishedQueueRecord unfinished) {
+        QueueDescription.Held held = unfinished.held();
         return new HeldRecord(
-                holdup.partition(),
+                unfinished.partition(),
                 held.offset(),
                 held.key().flatMap(QueueTextFormatter::text),
                 held.key().map(QueueJson::base64),

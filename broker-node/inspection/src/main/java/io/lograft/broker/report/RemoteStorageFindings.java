@@ -2,7 +2,7 @@ package io.lograft.broker.report;
 
 import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.model.Amount;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ public final class RemoteStorageFindings {
 
     /** Returns whether the topic has remote storage enabled, or has already uploaded records. */
     public static boolean usesStore(TopicDescription topic) {
-        return RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
+        return RemoteStorageSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
                 || topic.partitions().stream()
                         .anyMatch(partition -> partition
                                 .log()
@@ -104,7 +104,7 @@ public final class RemoteStorageFindings {
     }
 
     private static String names(List<StorageStatus.Broker> brokers) {
-        return ClusterHealth.brokers(
+        return ClusterHealthDescriber.brokers(
                 brokers.stream().map(StorageStatus.Broker::id).toList());
     }
 

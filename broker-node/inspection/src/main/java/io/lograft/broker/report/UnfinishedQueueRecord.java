@@ -10,9 +10,9 @@ import java.util.List;
 public record UnfinishedQueueRecord(TopicPartition partition, QueueDescription.Held held) {
     private static final int SHOWN_MAX = 20;
     private static final Comparator<UnfinishedQueueRecord> WORST_FIRST =
-            Comparator.<UnfinishedQueueRecord, Boolean>comparing(holdup -> holdup.held.attempts() > 0)
-                    .thenComparingLong(holdup -> holdup.held.behind())
-                    .thenComparingInt(holdup -> holdup.held.attempts())
+            Comparator.<UnfinishedQueueRecord, Boolean>comparing(unfinished -> unfinished.held.attempts() > 0)
+                    .thenComparingLong(unfinished -> unfinished.held.behind())
+                    .thenComparingInt(unfinished -> unfinished.held.attempts())
                     .reversed();
 
     /**

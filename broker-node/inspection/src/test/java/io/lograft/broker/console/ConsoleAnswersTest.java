@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ConsoleAnswersTest {
     private static final Path FILE = Path.of("src/main/resources/console/answers.d.ts");
     private static final String HEAD = """
-            // The JSON that the console's routes answer with. ConsoleAnswersTest generates it from the records of ConsoleApi.
+            // The JSON that the console's routes answer with. ConsoleAnswersTest generates it from the records of ConsoleApiRoutes.
             // biome-ignore-all format: the file is generated
 
             """;
@@ -20,7 +20,7 @@ class ConsoleAnswersTest {
     void thePagesKnowTheAnswersAsTheyAre() throws IOException {
         TypeScript types = new TypeScript();
         StringBuilder paths = new StringBuilder("/** By path below /api/. */\ninterface Answers {\n");
-        new ConsoleApi()
+        new ConsoleApiRoutes()
                 .responseTypes()
                 .forEach((path, type) -> paths.append("  \"" + path + "\": " + types.name(type) + ";\n"));
         String text = HEAD + paths + "}\n\n" + types.declarations();

@@ -19,7 +19,7 @@ class ConsoleAuditTest {
 
     @Test
     void aChangeIsOneLineWithItsUserAndWithoutSecrets() {
-        ConsoleAudit.recording(request, ConsoleApi.Done::new);
+        ConsoleAudit.recording(request, ConsoleApiRoutes.Done::new);
 
         assertThat(access.audited)
                 .singleElement()

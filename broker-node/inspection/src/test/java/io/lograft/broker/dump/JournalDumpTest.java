@@ -2,7 +2,7 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.FlushRound;
+import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.state.SegmentInfo;
@@ -37,17 +37,17 @@ final class JournalDumpTest {
         WriteAheadJournal journal = sample.directory.beginJournal(1 << 20).orElseThrow();
         sample.flush();
         sample.append(24);
-        FlushRound marking = sample.orders.beginFlush(Optional.of(journal));
+        PartitionFlushRound marking = sample.orders.beginFlush(Optional.of(journal));
         marking.run();
         sample.orders.completeFlush(marking);
         SegmentInfo active = sample.orders.segments().getLast();
         segment = root.toPath()
                 .resolve("orders-0")
-                .resolve(LogFileNames.offsetName(active.baseOffset(), LogFileNames.LOG));
+                .resolve(LogDumpFileNames.offsetName(active.baseOffset(), LogDumpFileNames.LOG));
         forcedBytes = active.sizeBytes();
         for (int i = 0; i < ROUNDS; i++) {
             sample.append(25 + i, 20 + i);
-            FlushRound round = sample.orders.beginFlush(Optional.of(journal));
+            PartitionFlushRound round = sample.orders.beginFlush(Optional.of(journal));
             journal.write(List.of(round.journalWrite().orElseThrow()));
             assertThat(sample.orders.completeFlush(round)).isTrue();
         }
@@ -72,7 +72,7 @@ final class JournalDumpTest {
 
     @Test
     void leaderEpochsAboveTheRecoveryPointNeedNotBeInTheirFile() throws IOException {
-        assertThat(Files.readString(segment.resolveSibling(LogFileNames.EPOCHS)))
+        assertThat(Files.readString(segment.resolveSibling(LogDumpFileNames.EPOCHS)))
                 .doesNotContain("\n20 ");
 
         assertThat(Dumps.verify(root).kind("problem")).isEmpty();

@@ -29,10 +29,10 @@ final class RemoteStorageObjectDumpTest {
         broker.write(100);
         broker.assertSwept();
         for (Map.Entry<String, byte[]> object : broker.store.objects.entrySet()) {
-            Files.write(directory.resolve(LogFileNames.of(object.getKey())), object.getValue());
+            Files.write(directory.resolve(LogDumpFileNames.of(object.getKey())), object.getValue());
         }
-        firstObject =
-                directory.resolve(LogFileNames.of(broker.objects().getFirst().key()));
+        firstObject = directory.resolve(
+                LogDumpFileNames.of(broker.objects().getFirst().key()));
     }
 
     private long problems(boolean isVerifying) throws IOException {

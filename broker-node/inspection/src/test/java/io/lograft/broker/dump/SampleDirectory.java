@@ -3,8 +3,8 @@ package io.lograft.broker.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.NioFileStore;
@@ -132,7 +132,7 @@ public final class SampleDirectory {
 
     void flush() throws IOException {
         for (PartitionLog log : List.of(orders, groups)) {
-            FlushRound round = log.beginFlush();
+            PartitionFlushRound round = log.beginFlush();
             round.run();
             assertThat(log.completeFlush(round)).isTrue();
         }

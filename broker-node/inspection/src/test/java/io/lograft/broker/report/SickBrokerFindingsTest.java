@@ -54,9 +54,9 @@ class SickBrokerFindingsTest {
     @Test
     void healthGivesTheAgeOfASicknessButNotOfAProbation() {
         Map<Problem, Duration> ages = Map.of(Problem.BROKER_SICK, Duration.ofSeconds(16));
-        assertThat(ClusterHealth.findings(cluster("excluded"), Optional.empty(), ages))
+        assertThat(ClusterHealthDescriber.findings(cluster("excluded"), Optional.empty(), ages))
                 .containsExactly(SICK + ", for 16 s");
-        assertThat(ClusterHealth.findings(cluster("probation"), Optional.empty(), ages))
+        assertThat(ClusterHealthDescriber.findings(cluster("probation"), Optional.empty(), ages))
                 .containsExactly(SICK);
     }
 

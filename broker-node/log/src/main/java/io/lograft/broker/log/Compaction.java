@@ -2,11 +2,11 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.compact.BatchCleaner;
+import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionSegmentGrouper;
 import io.lograft.broker.log.compact.CompactionSegmentInfo;
 import io.lograft.broker.log.compact.CompactionTransactionState;
-import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.BatchRewriteLimit;
 import io.lograft.broker.log.config.LogConfig;
@@ -34,7 +34,7 @@ public final class Compaction {
      * @param mapBytesMax size of the map of offsets at most
      * @param bufferBytes size of the write buffer
      */
-    public record Context(long mapBytesMax, int bufferBytes, Host host, KeyHasher hasher) {}
+    public record Context(long mapBytesMax, int bufferBytes, Host host, CompactionKeyHasher hasher) {}
 
     /** Throttles a compaction, and connects it with the partition's loop. */
     public interface Host {
@@ -148,7 +148,7 @@ public final class Compaction {
     private final Context context;
     private boolean keepsTombstones;
     private final Host host;
-    private final KeyHasher hasher;
+    private final CompactionKeyHasher hasher;
     private long bytesRead;
     private long bytesWritten;
     private boolean isAborted;
@@ -245,10 +245,10 @@ public final class Compaction {
             if (source.view().nextOffset() <= from) {
                 continue;
             }
-            BatchScanner scanner =
+            SegmentBatchScanner scanner =
                     source.view().seek(Math.max(from, source.view().baseOffset()));
             long position = scanner.position();
-            scanner = new BatchScanner(
+            scanner = new SegmentBatchScanner(
                     source.view().log(), position, source.view().sizeBytes(), -1);
             while (!isAborted && scanner.nextVerified()) {
                 long full = mapKeys(newest, scanner.header(), scanner.bytes(), from);
@@ -320,7 +320,7 @@ public final class Compaction {
     }
 
     private void copy(SegmentView view, BatchCleaner cleaner, Writer writer) throws IOException {
-        BatchScanner scanner = new BatchScanner(view.log(), 0, view.sizeBytes(), view.baseOffset());
+        SegmentBatchScanner scanner = new SegmentBatchScanner(view.log(), 0, view.sizeBytes(), view.baseOffset());
         while (!isAborted && scanner.nextVerified()) {
             ByteBuffer bytes = scanner.bytes();
             cleaner.clean(scanner.header(), bytes, writer);

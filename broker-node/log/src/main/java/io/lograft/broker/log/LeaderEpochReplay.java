@@ -37,7 +37,7 @@ final class LeaderEpochReplay {
 
     interface BatchVisitor {
         /** Visits the scanner's current batch, which is in the named file. */
-        void visit(BatchScanner scanner, String file) throws IOException;
+        void visit(SegmentBatchScanner scanner, String file) throws IOException;
     }
 
     /** Visits the batches between two offsets, including one that begins before {@code from} and spans it. */
@@ -45,7 +45,7 @@ final class LeaderEpochReplay {
         long next = Math.max(from, segments.getFirst().baseOffset());
         while (next < end) {
             SegmentView segment = viewOf(segments, next);
-            BatchScanner scanner = segment.seek(next);
+            SegmentBatchScanner scanner = segment.seek(next);
             boolean hasMore = true;
             while (hasMore && scanner.header().baseOffset() < end) {
                 if (scanner.header().nextOffset() > from) {

@@ -4,7 +4,7 @@ import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -22,7 +22,7 @@ final class LogAppender {
     private final PartitionLogState contents;
     private final PartitionFiles files;
     private final LogStartOffsetTracker start;
-    private final LogFlushTracker ledger;
+    private final LogFlushTracker flushTracker;
     private boolean hasFollowerReaders;
 
     LogAppender(TopicPartition name, PartitionLogState contents) {
@@ -30,7 +30,7 @@ final class LogAppender {
         this.contents = contents;
         this.files = contents.files();
         this.start = contents.start();
-        this.ledger = contents.flushTracker();
+        this.flushTracker = contents.flushTracker();
     }
 
     AppendResult.Appended appendAsLeader(ByteBuffer batch, BatchHeader header, int leaderEpoch, long nowMs)
@@ -107,7 +107,7 @@ final class LogAppender {
         contents.tail().clear();
         // The cleaner reads a compacted log on every replica, and a new coordinator the whole log of its groups.
         if (!contents.config().cleanup().compacts()) {
-            ledger.followed(contents.active());
+            flushTracker.followed(contents.active());
         }
     }
 
@@ -119,7 +119,8 @@ final class LogAppender {
                 || active.isOlderThan(contents.config().rollAgeMs(), nowMs)) {
             contents.roll();
         }
-        ledger.grows(contents.active(), contents.budgeted(), contents.epochs().lastEpoch());
+        flushTracker.grows(
+                contents.active(), contents.budgeted(), contents.epochs().lastEpoch());
     }
 
     /**
@@ -147,7 +148,8 @@ final class LogAppender {
             return new AppendResult.Refused(ErrorCode.CORRUPT_BATCH, name + ": " + damage);
         }
         BatchHeader first = headers.getFirst();
-        files.writeSnapshot(base, ProducerSnapshot.encode(contents.producers().entries()));
+        files.writeSnapshot(
+                base, ProducerSnapshotCodec.encode(contents.producers().entries()));
         Segment written = writeAside(first, batches.slice(at, first.sizeBytes()), nowMs);
         EpochHistory epoch =
                 EpochHistory.EMPTY.appended(first.leaderEpoch(), base).startingAt(start.offset(), first.nextOffset());

@@ -8,7 +8,7 @@ import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.journal.JournalWrite;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +65,7 @@ final class LogFlushTracker {
 
     private long names;
     private long durableNames;
-    private FlushRound inFlight;
+    private PartitionFlushRound inFlight;
     /** Offsets of snapshots within segments; null until the first one is taken. */
     private TreeSet<Long> partials;
 
@@ -123,7 +123,7 @@ final class LogFlushTracker {
     }
 
     private static byte[] encode(Segment segment, ProducerStates producers, int lastEpoch) {
-        return ProducerSnapshot.encode(producers.entries(), Optional.of(segment.summary(lastEpoch)));
+        return ProducerSnapshotCodec.encode(producers.entries(), Optional.of(segment.summary(lastEpoch)));
     }
 
     /** The active segment grows; takes a snapshot within it from time to time. */
@@ -176,7 +176,8 @@ final class LogFlushTracker {
         return !sealed.isEmpty();
     }
 
-    FlushRound begin(Segment active, EpochHistory epochs, long truncations, Optional<WriteAheadJournal> journal) {
+    PartitionFlushRound begin(
+            Segment active, EpochHistory epochs, long truncations, Optional<WriteAheadJournal> journal) {
         Check.that(inFlight == null, "a flush round is under way already");
         List<LogFile> toForce = new ArrayList<>();
         for (Segment segment : sealed) {
@@ -186,7 +187,7 @@ final class LogFlushTracker {
             toForce.add(active.log());
         }
         toForce.addAll(unforced);
-        FlushRound.Work work = new FlushRound.Work(
+        PartitionFlushRound.Work work = new PartitionFlushRound.Work(
                 active.nextOffset(),
                 active,
                 active.sizeBytes(),
@@ -203,15 +204,15 @@ final class LogFlushTracker {
                 && (work.epochs() == null || epochs.continues(writtenEpochs));
         Optional<JournalWrite> write =
                 journal.filter(usable -> isOnlyGrowth).flatMap(usable -> link.write(usable, active, flushedBytes));
-        inFlight = new FlushRound(files, work, write, evictor.take());
+        inFlight = new PartitionFlushRound(files, work, write, evictor.take());
         return inFlight;
     }
 
     /** Completes a round. Returns false if it is void, because it did not finish or the log was truncated. */
-    boolean complete(FlushRound round, long truncations) throws IOException {
+    boolean complete(PartitionFlushRound round, long truncations) throws IOException {
         Check.that(inFlight == round, "another flush round is under way");
         inFlight = null;
-        FlushRound.Work work = round.work();
+        PartitionFlushRound.Work work = round.work();
         if (!round.isDone() || work.truncations() != truncations) {
             link.discarded(round);
             return false;
@@ -234,7 +235,7 @@ final class LogFlushTracker {
         return true;
     }
 
-    private void noteEpochs(FlushRound round) {
+    private void noteEpochs(PartitionFlushRound round) {
         EpochHistory epochs = round.work().epochs();
         if (epochs != null && !round.hasRun()) {
             unwrittenEpochsFrom = Math.min(unwrittenEpochsFrom, flushedOffset);
@@ -326,7 +327,7 @@ final class LogFlushTracker {
             }
         }
         if (!files.store().exists(path)
-                || ProducerSnapshot.decode(AtomicFileIo.read(files.store(), path))
+                || ProducerSnapshotCodec.decode(AtomicFileIo.read(files.store(), path))
                         .isEmpty()) {
             return false;
         }

@@ -124,7 +124,7 @@ final class LogReader {
             LogView view, FileVersion origin, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));
-        BatchScanner first = segment.seek(offset);
+        SegmentBatchScanner first = segment.seek(offset);
         int firstBytes = first.header().sizeBytes();
         if (firstBytes > limit.firstBatchBytesMax()) {
             return Optional.empty();
@@ -141,7 +141,7 @@ final class LogReader {
 
     /** Fills the buffer from the scanner's batch on, and verifies the whole batches in it that lie below the end. */
     private static CachedBatchRange readVerified(
-            LogView view, LogFile file, BatchScanner from, ByteBuffer bytes, long end) throws IOException {
+            LogView view, LogFile file, SegmentBatchScanner from, ByteBuffer bytes, long end) throws IOException {
         BatchHeader first = from.header();
         long position = from.position();
         int count = file.read(bytes, position);

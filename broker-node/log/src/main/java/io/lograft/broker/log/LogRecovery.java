@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.record.BatchHeader;
@@ -183,7 +183,8 @@ final class LogRecovery {
      * reused.
      */
     private Opened startOver(long end) throws IOException {
-        ProducerStates producers = ProducerReplay.statesAt(files, segments, config.producerBudget(), end, nowMs);
+        ProducerStates producers =
+                ProducerStateRebuilder.statesAt(files, segments, config.producerBudget(), end, nowMs);
         files.recordLostProducers();
         files.beginStartOver(checkpoints.logStartOffset(), ProducerStates.withoutOpenTransactions(producers.entries()));
         files.finishStartOver(checkpoints.logStartOffset(), segments);
@@ -259,7 +260,7 @@ final class LogRecovery {
         if (producers.isPresent()) {
             files.writeSnapshot(
                     segment.nextOffset(),
-                    ProducerSnapshot.encode(producers.get(), Optional.of(segment.summary(epoch))));
+                    ProducerSnapshotCodec.encode(producers.get(), Optional.of(segment.summary(epoch))));
         }
     }
 
@@ -305,7 +306,7 @@ final class LogRecovery {
     }
 
     private String scanOn(Segment segment) throws IOException {
-        BatchScanner scanner = new BatchScanner(
+        SegmentBatchScanner scanner = new SegmentBatchScanner(
                 segment.log(), segment.sizeBytes(), segment.log().sizeBytes(), segment.nextOffset());
         while (scanner.nextVerified()) {
             BatchHeader batch = scanner.header();

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileDeletionTask;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
 import java.util.List;
@@ -59,22 +59,23 @@ final class LogStartOffsetTracker {
      * Takes the segments wholly below the log start out of the log, once they are flushed and a snapshot has their
      * producer states; until then the caller has to retry. False if nothing was taken out.
      */
-    boolean drop(List<Segment> segments, LogFlushTracker ledger, List<FileDeletionTask> discarded) throws IOException {
+    boolean drop(List<Segment> segments, LogFlushTracker flushTracker, List<FileDeletionTask> discarded)
+            throws IOException {
         int kept = segments.size() - 1;
         while (kept > 0 && segments.get(kept).baseOffset() > offset) {
             kept--;
         }
         long base = segments.get(kept).baseOffset();
-        if (kept == 0 || !ledger.isDurableBelow(base) || !keepProducers(ledger, segments, base)) {
+        if (kept == 0 || !flushTracker.isDurableBelow(base) || !keepProducers(flushTracker, segments, base)) {
             return false;
         }
         for (int i = 0; i < kept; i++) {
             Segment dropped = segments.removeFirst();
-            ledger.forget(dropped);
+            flushTracker.forget(dropped);
             dropped.discard(PartitionFiles.DISCARDED_SUFFIX);
             discarded.add(new Dropped(dropped));
         }
-        ledger.startsAt(base);
+        flushTracker.startsAt(base);
         return true;
     }
 
@@ -92,12 +93,12 @@ final class LogStartOffsetTracker {
     }
 
     /** Ensures that a producer snapshot exists at a segment's base offset, for a restart without the records below. */
-    private boolean keepProducers(LogFlushTracker ledger, List<Segment> segments, long base) throws IOException {
+    private boolean keepProducers(LogFlushTracker flushTracker, List<Segment> segments, long base) throws IOException {
         try {
-            if (!ledger.keepSnapshot(base)) {
+            if (!flushTracker.keepSnapshot(base)) {
                 long nowMs = segments.getFirst().retained().lastAppendMs();
-                ProducerStates known = ProducerReplay.statesAt(files, segments, producerBudget, base, nowMs);
-                files.writeSnapshot(base, ProducerSnapshot.encode(known.entries()));
+                ProducerStates known = ProducerStateRebuilder.statesAt(files, segments, producerBudget, base, nowMs);
+                files.writeSnapshot(base, ProducerSnapshotCodec.encode(known.entries()));
             }
             return true;
         } catch (DiskFullException full) {

@@ -185,7 +185,7 @@ final class LogTimestampSearch {
         if (!isAscending) {
             return segment.baseOffset();
         }
-        BatchScanner scanner = segment.seek(before);
+        SegmentBatchScanner scanner = segment.seek(before);
         scanner.requireChecksum();
         return scanner.header().maxTimestampMs() == beforeMs ? before : segment.baseOffset();
     }
@@ -194,7 +194,7 @@ final class LogTimestampSearch {
     private final class Walk {
         private final SegmentView segment;
         private final long from;
-        private BatchScanner scanner;
+        private SegmentBatchScanner scanner;
 
         private Walk(SegmentView segment, long from) {
             this.segment = segment;

@@ -18,7 +18,7 @@ final class LogTruncation {
     private final CompactionProgressTracker compactions;
     private final PartitionFiles files;
     private final LogStartOffsetTracker start;
-    private final LogFlushTracker ledger;
+    private final LogFlushTracker flushTracker;
     private boolean isUnfinished;
 
     LogTruncation(TopicPartition name, PartitionLogState contents, CompactionProgressTracker compactions) {
@@ -26,7 +26,7 @@ final class LogTruncation {
         this.contents = contents;
         this.files = contents.files();
         this.start = contents.start();
-        this.ledger = contents.flushTracker();
+        this.flushTracker = contents.flushTracker();
         this.compactions = compactions;
     }
 
@@ -42,19 +42,19 @@ final class LogTruncation {
         // The truncation point must not lie within a batch, or a recovery would take the shorter log for one that lost
         // records.
         long end = contents.segments().get(kept).view().endBelow(offset);
-        ledger.leaveJournal();
+        flushTracker.leaveJournal();
         compactions.beginTruncation(end);
         start.beginTruncation(end);
         isUnfinished = true;
         contents.hide(Math.min(start.offset(), end), end, kept);
-        ledger.truncatedTo(end);
+        flushTracker.truncatedTo(end);
         deleteAfter(kept);
         contents.active().truncateTo(end, contents.config().indexIntervalBytes());
-        ledger.forget(contents.active());
+        flushTracker.forget(contents.active());
         start.moveTo(Math.min(start.offset(), end));
         // The states that are replaced must not crowd out those of the replay.
         contents.budgeted().close();
-        ProducerStates producers = ProducerReplay.statesAt(
+        ProducerStates producers = ProducerStateRebuilder.statesAt(
                 files, contents.segments(), contents.config().producerBudget(), end, nowMs);
         producers.takeEndedTransactions(contents.producers(), end);
         contents.replaceHistory(contents.epochs().truncatedTo(end), producers);
@@ -65,14 +65,14 @@ final class LogTruncation {
     }
 
     void startOver(long offset, long tombstonesGoneBelow, List<ProducerStates.Entry> known) throws IOException {
-        ledger.leaveJournal();
+        flushTracker.leaveJournal();
         compactions.beginTruncation(0, tombstonesGoneBelow);
         files.beginStartOver(offset, known);
         start.beginTruncation(0);
         isUnfinished = true;
         contents.hide(offset, offset, 0);
         files.finishStartOver(offset, contents.segments());
-        ledger.startedOver(offset);
+        flushTracker.startedOver(offset);
         start.startedOver(offset);
         contents.replaceHistory(EpochHistory.EMPTY, ProducerStates.of(known));
         contents.segmentsChanged();
@@ -92,7 +92,7 @@ final class LogTruncation {
     private void deleteAfter(int index) throws IOException {
         while (contents.segments().size() > index + 1) {
             Segment dropped = contents.segments().removeLast();
-            ledger.forget(dropped);
+            flushTracker.forget(dropped);
             dropped.delete();
         }
         files.store().syncDirectory(files.directory());

@@ -9,7 +9,7 @@ import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.EpochHistory;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.model.FlushMode;
@@ -176,7 +176,7 @@ record PartitionFiles(FileStore store, String directory) {
     void beginStartOver(long offset, List<ProducerStates.Entry> producers) throws IOException {
         String path = path(offset, START_OVER_SUFFIX);
         // Where the disk is full an empty file may still find room.
-        byte[] content = producers.isEmpty() ? new byte[0] : ProducerSnapshot.encode(producers);
+        byte[] content = producers.isEmpty() ? new byte[0] : ProducerSnapshotCodec.encode(producers);
         try {
             AtomicFileIo.replace(store, path, content);
             writeTruncationPoint(0);

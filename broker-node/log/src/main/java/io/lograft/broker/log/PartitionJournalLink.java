@@ -103,7 +103,7 @@ final class PartitionJournalLink {
     }
 
     /** Applies the mark changes of a successful round. */
-    void completed(FlushRound round) {
+    void completed(PartitionFlushRound round) {
         Change change = round.work().marks();
         if (round.hasMarked()) {
             mark = change.beginning();
@@ -115,7 +115,7 @@ final class PartitionJournalLink {
     }
 
     /** Deletes the mark created by a void round. It has no journal entries. */
-    void discarded(FlushRound round) throws IOException {
+    void discarded(PartitionFlushRound round) throws IOException {
         if (round.hasMarked()) {
             files.deleteMark(round.work().marks().beginning());
         }

@@ -9,13 +9,13 @@ import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.journal.WriteAheadJournal;
-import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SegmentInfo;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.model.EpochStart;
 import io.lograft.model.Failure;
 import io.lograft.model.FlushMode;
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 
 /**
  * The log of one partition replica, as other packages see it. The work is done by {@link LogAppender}, {@link
- * LogReader}, {@link LogTruncation}, {@link LogMaintenance} and {@link LogFlushTracker}.
+ * LogReader}, {@link LogTruncation}, {@link LogSegmentMaintenance} and {@link LogFlushTracker}.
  *
  * <p>Owned by the partition loop: every change runs there, or on a thread that it has lent the log to.
  * Methods marked "any thread" read from an immutable view;
@@ -47,22 +47,22 @@ public final class PartitionLog {
     private final TopicPartition name;
     private final TopicId topicId;
     private final PartitionLogState contents;
-    private final LogFlushTracker ledger;
+    private final LogFlushTracker flushTracker;
     private final LogAppender appender;
     private final LogTruncation truncation;
-    private final LogMaintenance upkeep;
+    private final LogSegmentMaintenance maintenance;
 
     PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
             throws IOException {
         this.name = name;
         this.topicId = opened.metadata().topicId();
         this.contents = new PartitionLogState(new PartitionId(topicId, name.partition()), files, config, opened);
-        this.ledger = contents.flushTracker();
+        this.flushTracker = contents.flushTracker();
         CompactionProgressTracker compactions =
                 new CompactionProgressTracker(files, contents.active().nextOffset());
         this.appender = new LogAppender(name, contents);
         this.truncation = new LogTruncation(name, contents, compactions);
-        this.upkeep = new LogMaintenance(contents, compactions);
+        this.maintenance = new LogSegmentMaintenance(contents, compactions);
     }
 
     /** Returns the topic name and partition number. Any thread. */
@@ -128,7 +128,7 @@ public final class PartitionLog {
     }
 
     /** Checks a batch against the producer states, before it is appended as leader. */
-    public SequenceCheck checkSequence(BatchHeader header) {
+    public SequenceCheckResult checkSequence(BatchHeader header) {
         return checkSequence(header, SentSequences.NONE, 0);
     }
 
@@ -136,7 +136,7 @@ public final class PartitionLog {
      * Checks a batch, and the sequence information sent with it, against the producer states; see
      * {@link ProducerStates#check(BatchHeader, SentSequences, long)}.
      */
-    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
+    public SequenceCheckResult checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
         return contents.producers().check(header, sent, fromOffset);
     }
 
@@ -211,12 +211,12 @@ public final class PartitionLog {
      * Reads whole batches together with their aborted transactions. The end must not be above the last stable offset.
      * Any thread.
      */
-    public CommittedRead readCommitted(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
-            throws IOException {
+    public ReadCommittedResult readCommitted(
+            long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory) throws IOException {
         return LogReader.consistently(contents::view, view -> {
             LogReadResult read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
             long end = read instanceof LogReadResult.Batches batches ? batches.nextOffset() : offset;
-            return new CommittedRead(read, view.aborted(offset, end));
+            return new ReadCommittedResult(read, view.aborted(offset, end));
         });
     }
 
@@ -369,7 +369,7 @@ public final class PartitionLog {
      * to be flushed.
      */
     public boolean tick(long nowMs) throws IOException {
-        return !truncation.isUnfinished() && upkeep.tick(nowMs);
+        return !truncation.isUnfinished() && maintenance.tick(nowMs);
     }
 
     /**
@@ -404,12 +404,12 @@ public final class PartitionLog {
 
     /** Returns true if calling {@link #tick} now may block on disk I/O. */
     public boolean blocksToTick(long nowMs) {
-        return !truncation.isUnfinished() && upkeep.blocksToTick(nowMs);
+        return !truncation.isUnfinished() && maintenance.blocksToTick(nowMs);
     }
 
     /** Returns true if calling {@link #advanceLogStart} with this offset may block on disk I/O. */
     public boolean blocksToStartAt(long offset) {
-        return upkeep.blocksToStartAt(offset);
+        return maintenance.blocksToStartAt(offset);
     }
 
     /** Returns true if reporting a checkpoint with this log start offset to {@link #recorded} may block on an fsync. */
@@ -418,7 +418,7 @@ public final class PartitionLog {
     }
 
     /** The segments, the oldest first and the one that is written to last. */
-    public List<RetainedSegment> retained() {
+    public List<SegmentRetentionInfo> retained() {
         return contents.segments().stream().map(Segment::retained).toList();
     }
 
@@ -427,24 +427,24 @@ public final class PartitionLog {
      * {@link #takeDiscarded}; the active one follows at the next tick. Returns false if the log start did not move.
      */
     public boolean advanceLogStart(long offset) throws IOException {
-        return upkeep.advanceLogStart(offset);
+        return maintenance.advanceLogStart(offset);
     }
 
     /**
      * Hands over the tasks that delete the files of segments that left the log; to be run on any thread that may block.
      */
     public List<FileDeletionTask> takeDiscarded() {
-        return upkeep.takeDiscarded();
+        return maintenance.takeDiscarded();
     }
 
     /** How much there is to compact below the last stable offset; nothing where the topic is not compacted. */
     public Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
-        return upkeep.compactionPlan(highWatermark, nowMs);
+        return maintenance.compactionPlan(highWatermark, nowMs);
     }
 
     /** Begins a compaction by a plan made in the same turn; at most one at a time. */
     public Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Context context) {
-        return upkeep.beginCompaction(plan, nowMs, context);
+        return maintenance.beginCompaction(plan, nowMs, context);
     }
 
     /**
@@ -456,7 +456,7 @@ public final class PartitionLog {
      * and small side files are left.
      */
     public boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {
-        return upkeep.replace(replacement, nowMs);
+        return maintenance.replace(replacement, nowMs);
     }
 
     /**
@@ -465,7 +465,7 @@ public final class PartitionLog {
      * compacted.
      */
     public void compacted(Compaction.Result result) throws IOException {
-        upkeep.compacted(result);
+        maintenance.compacted(result);
     }
 
     /**
@@ -473,17 +473,17 @@ public final class PartitionLog {
      * keeps the markers that such a follower would miss.
      */
     public void keepMarkersFrom(LongSupplier offset) {
-        upkeep.keepMarkersFrom(offset);
+        maintenance.keepMarkersFrom(offset);
     }
 
     /** Returns the offset below which compaction may have removed transaction markers since the log was opened. */
     public long markersGoneBelow() {
-        return upkeep.markersGoneBelow();
+        return maintenance.markersGoneBelow();
     }
 
     /** How far compactions have come, and which tombstones may be gone. */
     public CompactionCheckpoint compactionCheckpoint() {
-        return upkeep.compactionCheckpoint();
+        return maintenance.compactionCheckpoint();
     }
 
     /**
@@ -491,7 +491,7 @@ public final class PartitionLog {
      * superseded below it.
      */
     public long compactionReach() {
-        return upkeep.compactionReach();
+        return maintenance.compactionReach();
     }
 
     // ---- flushing and closing
@@ -501,7 +501,7 @@ public final class PartitionLog {
      * ({@link #hasUnwrittenEpochs}).
      */
     public boolean needsFlush() {
-        return ledger.isBehind(contents.active().nextOffset());
+        return flushTracker.isBehind(contents.active().nextOffset());
     }
 
     /**
@@ -509,7 +509,7 @@ public final class PartitionLog {
      * advance until a flush bypasses the journal.
      */
     public boolean hasUnwrittenEpochs() {
-        return ledger.hasUnwrittenEpochs();
+        return flushTracker.hasUnwrittenEpochs();
     }
 
     /**
@@ -517,25 +517,25 @@ public final class PartitionLog {
      * unflushed bytes.
      */
     public boolean hasMuchToFlush() {
-        return ledger.hasSealed() || ledger.unflushedBytes(contents.active()) >= UNFLUSHED_BYTES_MAX;
+        return flushTracker.hasSealed() || flushTracker.unflushedBytes(contents.active()) >= UNFLUSHED_BYTES_MAX;
     }
 
     /** Begins a flush round for the files that need an fsync. No other round may be in flight. */
-    public FlushRound beginFlush() {
+    public PartitionFlushRound beginFlush() {
         return beginFlush(Optional.empty());
     }
 
     /** Begins a flush round that may use the directory's journal. No other round may be in flight. */
-    public FlushRound beginFlush(Optional<WriteAheadJournal> journal) {
-        return ledger.begin(contents.active(), contents.epochs(), contents.truncations(), journal);
+    public PartitionFlushRound beginFlush(Optional<WriteAheadJournal> journal) {
+        return flushTracker.begin(contents.active(), contents.epochs(), contents.truncations(), journal);
     }
 
     /**
-     * Completes a round after {@link FlushRound#run} has returned or failed, and raises the flushed offset. Returns
-     * false if the round failed or a truncation has voided it.
+     * Completes a round after {@link PartitionFlushRound#run} has returned or failed, and raises the flushed offset.
+     * Returns false if the round failed or a truncation has voided it.
      */
-    public boolean completeFlush(FlushRound round) throws IOException {
-        if (!ledger.complete(round, contents.truncations())) {
+    public boolean completeFlush(PartitionFlushRound round) throws IOException {
+        if (!flushTracker.complete(round, contents.truncations())) {
             return false;
         }
         contents.publish();
@@ -560,14 +560,14 @@ public final class PartitionLog {
 
     /** The point that the checkpoint of the log directory records for this partition. */
     public LogDirectory.RecoveryPoint recoveryPoint() {
-        return new LogDirectory.RecoveryPoint(ledger.recoveryPoint(), contents.truncations());
+        return new LogDirectory.RecoveryPoint(flushTracker.recoveryPoint(), contents.truncations());
     }
 
     /** To be called when a value of {@link #recoveryPoint}, and the log start of then, have been written durably. */
     public void recorded(LogDirectory.RecoveryPoint point, long startOffset) throws IOException {
         if (point.truncations() == contents.truncations()) {
             contents.start().checkpointed(startOffset);
-            ledger.recoveryPointRecorded(point.offset());
+            flushTracker.recoveryPointRecorded(point.offset());
         }
     }
 
@@ -580,12 +580,12 @@ public final class PartitionLog {
     public void closeCleanly() throws IOException {
         contents.active().truncateTrailingBytes();
         contents.active().seal();
-        FlushRound round = beginFlush();
+        PartitionFlushRound round = beginFlush();
         round.run();
         Check.that(completeFlush(round), name + ": the last flush did not count");
         contents.active().files().force();
-        ledger.leaveJournal();
-        ledger.closed(
+        flushTracker.leaveJournal();
+        flushTracker.closed(
                 contents.segments(), contents.producers(), contents.epochs().lastEpoch());
         contents.tail().clear();
         contents.publish();
@@ -605,7 +605,7 @@ public final class PartitionLog {
 
     private void close() throws IOException {
         contents.budgeted().close();
-        ledger.closeUnforced();
+        flushTracker.closeUnforced();
         for (Segment segment : contents.segments()) {
             segment.close();
         }

@@ -20,11 +20,11 @@ final class PartitionLogState {
     private final PartitionFiles files;
     private final List<Segment> segments;
     private final LogStartOffsetTracker start;
-    private final LogFlushTracker ledger;
+    private final LogFlushTracker flushTracker;
     private final LogTailCache tail;
     private LogConfig config;
     private LogView.Sealed sealed;
-    private ProducerStateLimiter budgeted;
+    private ProducerStateLimiter limiter;
     private EpochHistory epochs;
     private RemoteOffsetRange remote = RemoteOffsetRange.NONE;
     private FlushMode flushMode;
@@ -40,8 +40,9 @@ final class PartitionLogState {
         this.start = new LogStartOffsetTracker(files, opened, config.producerBudget());
         this.epochs = opened.epochs();
         this.tail = new LogTailCache(config.tail());
-        this.ledger = new LogFlushTracker(files, new PartitionJournalLink(files, id), active(), opened.writtenEpochs());
-        this.budgeted = new ProducerStateLimiter(files.directory(), config.producerBudget(), opened.producers());
+        this.flushTracker =
+                new LogFlushTracker(files, new PartitionJournalLink(files, id), active(), opened.writtenEpochs());
+        this.limiter = new ProducerStateLimiter(files.directory(), config.producerBudget(), opened.producers());
         segmentsChanged();
         publish();
     }
@@ -73,11 +74,11 @@ final class PartitionLogState {
     }
 
     ProducerStates producers() {
-        return budgeted.states();
+        return limiter.states();
     }
 
     ProducerStateLimiter budgeted() {
-        return budgeted;
+        return limiter;
     }
 
     /** See {@link PartitionLog#producersBelow}. */
@@ -94,7 +95,9 @@ final class PartitionLogState {
                 .orElseThrow();
         // Compaction may have removed the marker of a transaction that has ended since. Every later leader must know of
         // one that is still open, or it would never end if its coordinator has lost it.
-        return ProducerReplay.statesAt(files, segments, config.producerBudget(), end, appendedMs).entries().stream()
+        return ProducerStateRebuilder.statesAt(files, segments, config.producerBudget(), end, appendedMs)
+                .entries()
+                .stream()
                 .filter(entry -> producers().knows(entry.producerId()))
                 .map(entry -> entry.openOffset()
                                 == producers().status(entry.producerId()).openOffset()
@@ -117,7 +120,7 @@ final class PartitionLogState {
     }
 
     LogFlushTracker flushTracker() {
-        return ledger;
+        return flushTracker;
     }
 
     Segment active() {
@@ -133,7 +136,7 @@ final class PartitionLogState {
         } else {
             producers().appended(header, nowMs);
         }
-        budgeted.added(nowMs);
+        limiter.added(nowMs);
     }
 
     void roll() throws IOException {
@@ -141,7 +144,7 @@ final class PartitionLogState {
         full.truncateFailedWrite();
         full.seal();
         segments.add(Segment.create(files, full.nextOffset()));
-        ledger.sealed(full, producers(), epochs.lastEpoch());
+        flushTracker.sealed(full, producers(), epochs.lastEpoch());
         segmentsChanged();
     }
 
@@ -165,7 +168,7 @@ final class PartitionLogState {
                 truncations,
                 start.offset(),
                 active().nextOffset(),
-                ledger.flushedOffset(),
+                flushTracker.flushedOffset(),
                 sealed,
                 active().view(),
                 tail.view(),
@@ -198,8 +201,8 @@ final class PartitionLogState {
     /** Sets the epochs and producers that are left after a truncation. */
     void replaceHistory(EpochHistory newEpochs, ProducerStates newProducers) {
         epochs = newEpochs;
-        budgeted.close();
-        budgeted = new ProducerStateLimiter(files.directory(), config.producerBudget(), newProducers);
+        limiter.close();
+        limiter = new ProducerStateLimiter(files.directory(), config.producerBudget(), newProducers);
     }
 
     void reconfigure(LogConfig newer) {

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.broker.log.io.LogFile;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
 import java.io.IOException;
@@ -36,7 +36,7 @@ final class ProducerSnapshotFiles {
     /** The producers at this offset; empty if there is no snapshot that is whole. */
     Optional<List<ProducerStates.Entry>> producersAt(long offset) throws IOException {
         return offsets.contains(offset)
-                ? ProducerSnapshot.decode(AtomicFileIo.read(files.store(), path(offset)))
+                ? ProducerSnapshotCodec.decode(AtomicFileIo.read(files.store(), path(offset)))
                 : Optional.empty();
     }
 

@@ -25,7 +25,7 @@ final class ProducerStateRecovery {
     private final ProducerStateBudget budget;
     private final long nowMs;
     /** The replay of the last gap, which the next segment's may continue; null before the first. */
-    private ProducerReplay gaps;
+    private ProducerStateRebuilder gaps;
 
     ProducerStateRecovery(
             PartitionFiles files,
@@ -43,7 +43,7 @@ final class ProducerStateRecovery {
     /** Gives each segment its aborts, and returns the producer states at the log end. */
     ProducerStates run(long highWatermark) throws IOException {
         long end = segments.getLast().nextOffset();
-        ProducerReplay newest = ProducerReplay.before(files, segments, budget, end, nowMs);
+        ProducerStateRebuilder newest = ProducerStateRebuilder.before(files, segments, budget, end, nowMs);
         long replayedFrom = newest.offset();
         for (Segment segment : segments) {
             long needed = Math.min(segment.nextOffset(), replayedFrom);
@@ -55,7 +55,8 @@ final class ProducerStateRecovery {
         ProducerStates producers = newest.producers();
         if (highWatermark < replayedFrom && producers.hasTransactions()) {
             // A snapshot does not tell which transactions have ended above the high watermark.
-            ProducerReplay uncommitted = ProducerReplay.before(files, segments, budget, highWatermark, nowMs);
+            ProducerStateRebuilder uncommitted =
+                    ProducerStateRebuilder.before(files, segments, budget, highWatermark, nowMs);
             uncommitted.advanceTo(end);
             producers.takeEndedTransactions(uncommitted.producers(), end);
         }
@@ -102,7 +103,7 @@ final class ProducerStateRecovery {
             return;
         }
         if (gaps == null || gaps.offset() != from) {
-            gaps = ProducerReplay.before(files, segments, budget, from, nowMs);
+            gaps = ProducerStateRebuilder.before(files, segments, budget, from, nowMs);
             gaps.advanceTo(from);
         }
         gaps.advanceTo(end).forEach(segment::aborted);

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.LogFile;
-import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.SegmentSummary;
@@ -112,8 +112,8 @@ final class Segment {
     }
 
     /** Returns the properties that the retention policy needs. */
-    RetainedSegment retained() {
-        return new RetainedSegment(baseOffset, nextOffset, sizeBytes, maxTimestampMs(), lastAppendMs);
+    SegmentRetentionInfo retained() {
+        return new SegmentRetentionInfo(baseOffset, nextOffset, sizeBytes, maxTimestampMs(), lastAppendMs);
     }
 
     void lastAppendAt(long ms) {
@@ -298,12 +298,12 @@ final class Segment {
         forget();
         IndexFile.View offsets = indexes.offsets();
         int last = offsets.count() - 1;
-        BatchScanner scanner;
+        SegmentBatchScanner scanner;
         if (last < 0) {
-            scanner = new BatchScanner(log, 0, endPosition, baseOffset);
+            scanner = new SegmentBatchScanner(log, 0, endPosition, baseOffset);
         } else {
             int position = offsets.value(last);
-            scanner = new BatchScanner(log, Math.max(position, 0), endPosition, -1);
+            scanner = new SegmentBatchScanner(log, Math.max(position, 0), endPosition, -1);
             boolean fits = position >= 0
                     && scanner.nextHeader()
                     && scanner.header().lastOffset() == baseOffset + offsets.key(last);
@@ -323,7 +323,7 @@ final class Segment {
 
     /** The first batch's own time, which stands for the time of its append after a restart. */
     private long firstTimestamp(long nowMs) throws IOException {
-        BatchScanner scanner = new BatchScanner(log, 0, sizeBytes, baseOffset);
+        SegmentBatchScanner scanner = new SegmentBatchScanner(log, 0, sizeBytes, baseOffset);
         if (!scanner.nextHeader()) {
             return -1;
         }

@@ -67,7 +67,7 @@ public final class SegmentRepairPatch {
     private static boolean continuesAt(SegmentView segment, long position, long offset) throws IOException {
         return position == segment.sizeBytes()
                 ? offset == segment.nextOffset()
-                : new BatchScanner(segment.log(), position, segment.sizeBytes(), offset).nextHeader();
+                : new SegmentBatchScanner(segment.log(), position, segment.sizeBytes(), offset).nextHeader();
     }
 
     boolean writeTo(LogView view) throws IOException {

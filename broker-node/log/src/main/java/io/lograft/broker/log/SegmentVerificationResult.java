@@ -24,7 +24,7 @@ public record SegmentVerificationResult(long nextOffset, int sizeBytes, Optional
         }
         int sizeBytes = 0;
         try {
-            BatchScanner scanner = segment.seek(next);
+            SegmentBatchScanner scanner = segment.seek(next);
             while (next < Math.min(segment.nextOffset(), view.logEndOffset()) && sizeBytes < bytesMax) {
                 if (sizeBytes > 0 && !scanner.nextHeader()) {
                     throw scanner.corruption();

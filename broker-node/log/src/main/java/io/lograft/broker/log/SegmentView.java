@@ -17,7 +17,7 @@ record SegmentView(
         AbortIndex aborts) {
 
     /** A scanner that stands on the batch that holds the offset, which lies in the segment. */
-    BatchScanner seek(long offset) throws IOException {
+    SegmentBatchScanner seek(long offset) throws IOException {
         return near(offset).seek(offset);
     }
 
@@ -30,16 +30,16 @@ record SegmentView(
      * A scanner at or before the batch that holds the offset. An index entry that leads astray costs a scan from
      * the segment's start, nothing else.
      */
-    private BatchScanner near(long offset) throws IOException {
+    private SegmentBatchScanner near(long offset) throws IOException {
         int entry = offsets.floor(offset - baseOffset);
         if (entry >= 0) {
             int position = offsets.value(entry);
             long lastOffset = baseOffset + offsets.key(entry);
-            BatchScanner scanner = new BatchScanner(log, Math.max(position, 0), sizeBytes, -1);
+            SegmentBatchScanner scanner = new SegmentBatchScanner(log, Math.max(position, 0), sizeBytes, -1);
             if (position >= 0 && scanner.nextHeader() && scanner.header().lastOffset() == lastOffset) {
                 return scanner;
             }
         }
-        return new BatchScanner(log, 0, sizeBytes, baseOffset);
+        return new SegmentBatchScanner(log, 0, sizeBytes, baseOffset);
     }
 }

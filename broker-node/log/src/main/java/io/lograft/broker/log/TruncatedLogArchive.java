@@ -64,7 +64,7 @@ public final class TruncatedLogArchive {
         for (int i = view.segmentOf(offset); i < view.segmentCount(); i++) {
             SegmentView segment = view.segment(i);
             if (offset > segment.baseOffset() && offset < segment.nextOffset()) {
-                BatchScanner first = segment.seek(offset);
+                SegmentBatchScanner first = segment.seek(offset);
                 parts.add(new Part(
                         segment.log().path(),
                         first.position(),

@@ -5,7 +5,7 @@
  *
  * <p>A partition's log is changed by the loop that owns the partition, and by it alone. Other threads read through an
  * immutable view that each change publishes with one volatile write. The only work that leaves the loop is a
- * {@link io.lograft.broker.log.FlushRound}, which forces files on a flush thread.
+ * {@link io.lograft.broker.log.PartitionFlushRound}, which forces files on a flush thread.
  *
  * <p>Only the {@code .log} files are truth; every other file can be lost and is rebuilt, except the partition's own
  * {@code partition.metadata}. Layouts: {@code docs/internals/format/segment.md}. Uses {@code log.io}, {@code

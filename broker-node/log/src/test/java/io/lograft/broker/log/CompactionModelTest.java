@@ -7,7 +7,7 @@ import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.SegmentInfo;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -199,7 +199,7 @@ final class CompactionModelTest {
         }
         producers.forEach((producer, appended) -> assertThat(log.checkSequence(appended.getLast()))
                 .as("a retry of the last batch of producer %d is recognised", producer)
-                .isEqualTo(new SequenceCheck.Duplicate(
+                .isEqualTo(new SequenceCheckResult.Duplicate(
                         appended.getLast().baseOffset(), appended.getLast().lastOffset())));
         assertThat(log.segments().stream().mapToLong(SegmentInfo::sizeBytes).sum())
                 .isEqualTo(log.sizeBytes());

@@ -11,7 +11,7 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchReader;
@@ -131,7 +131,7 @@ final class CompactionTest {
         }
         compact(harness);
         for (long offset = 1; offset < 5; offset++) {
-            files.writeSnapshot(offset, ProducerSnapshot.encode(List.of()));
+            files.writeSnapshot(offset, ProducerSnapshotCodec.encode(List.of()));
         }
         for (int i = 0; i < 3; i++) {
             append(harness, Compactions.batch("a", "1"));

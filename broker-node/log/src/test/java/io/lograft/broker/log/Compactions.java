@@ -2,8 +2,8 @@ package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
-import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /** Compactions for tests, and what a consumer makes of what they leave. */
 final class Compactions {
-    static final KeyHasher HASHER = new KeyHasher(11, 13);
+    static final CompactionKeyHasher HASHER = new CompactionKeyHasher(11, 13);
     static final long MUCH_MEMORY = 1 << 20;
     private static final int SMALL_BUFFER_BYTES = 300;
 

@@ -7,7 +7,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.state.OffsetAndTime;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
@@ -297,6 +297,6 @@ final class DamageTest {
                 .reduce((one, later) -> later)
                 .ifPresent(last -> assertThat(harness.log.checkSequence(last))
                         .as(what)
-                        .isInstanceOf(SequenceCheck.Duplicate.class));
+                        .isInstanceOf(SequenceCheckResult.Duplicate.class));
     }
 }

@@ -106,7 +106,7 @@ final class DiskFullTest {
             FaultyFileStore disk = new FaultyFileStore();
             LogHarness harness = LogHarness.created(disk, LogHarness.SMALL);
             harness.append(Batches.of(500, "a"), 1, 900);
-            FlushRound round = harness.log.beginFlush();
+            PartitionFlushRound round = harness.log.beginFlush();
             disk.failAt(at, Fault.DISK_FULL);
             assertThatThrownBy(round::run).isInstanceOf(DiskFullException.class);
             assertThat(harness.log.completeFlush(round)).isFalse();

@@ -99,7 +99,7 @@ class FollowerPageCacheEvictorTest {
     }
 
     private static void flush(PartitionLog log) throws IOException {
-        FlushRound round = log.beginFlush();
+        PartitionFlushRound round = log.beginFlush();
         round.run();
         round.evict();
         assertThat(log.completeFlush(round)).isTrue();

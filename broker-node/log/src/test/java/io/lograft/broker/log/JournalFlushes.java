@@ -15,7 +15,7 @@ final class JournalFlushes {
 
     /** One round for each log, all in one block. Returns how many of them the journal has made durable. */
     static int flush(Optional<WriteAheadJournal> journal, List<PartitionLog> logs) throws IOException {
-        List<FlushRound> rounds =
+        List<PartitionFlushRound> rounds =
                 logs.stream().map(log -> log.beginFlush(journal)).toList();
         List<JournalWrite> writes =
                 rounds.stream().flatMap(round -> round.journalWrite().stream()).toList();

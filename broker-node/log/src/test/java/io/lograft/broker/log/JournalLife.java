@@ -213,7 +213,7 @@ final class JournalLife {
     /** The journal gets to the round only when other batches lie in its place. */
     private void truncateDuringARound(Account account) throws IOException {
         append(account, 50);
-        FlushRound round = account.log.beginFlush(Optional.of(journal));
+        PartitionFlushRound round = account.log.beginFlush(Optional.of(journal));
         truncate(account, 2);
         append(account, 400);
         if (round.journalWrite().isPresent()) {

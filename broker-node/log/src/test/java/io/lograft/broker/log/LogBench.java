@@ -116,8 +116,8 @@ public final class LogBench {
 
     /** As the partition's runtime does it: the loop appends, a round runs beside it, the next begins when it is back. */
     private static int appendFlushed(PartitionLog log, List<ByteBuffer> buffers, long count) throws Exception {
-        SynchronousQueue<FlushRound> toRun = new SynchronousQueue<>();
-        ArrayBlockingQueue<FlushRound> done = new ArrayBlockingQueue<>(1);
+        SynchronousQueue<PartitionFlushRound> toRun = new SynchronousQueue<>();
+        ArrayBlockingQueue<PartitionFlushRound> done = new ArrayBlockingQueue<>(1);
         Thread flusher = new Thread(() -> runRounds(toRun, done));
         flusher.setDaemon(true);
         flusher.start();
@@ -129,7 +129,7 @@ public final class LogBench {
             if (appended < count && !isWindowFull) {
                 log.appendAsLeader(buffers.get((int) (appended++ % buffers.size())), 1, 1000);
             }
-            FlushRound ended = isWindowFull || appended == count ? done.take() : done.poll();
+            PartitionFlushRound ended = isWindowFull || appended == count ? done.take() : done.poll();
             if (ended != null) {
                 log.completeFlush(ended);
             }
@@ -141,10 +141,11 @@ public final class LogBench {
         return rounds;
     }
 
-    private static void runRounds(SynchronousQueue<FlushRound> toRun, ArrayBlockingQueue<FlushRound> done) {
+    private static void runRounds(
+            SynchronousQueue<PartitionFlushRound> toRun, ArrayBlockingQueue<PartitionFlushRound> done) {
         try {
             while (true) {
-                FlushRound round = toRun.take();
+                PartitionFlushRound round = toRun.take();
                 round.run();
                 done.put(round);
             }

@@ -50,7 +50,7 @@ final class LogHarness {
     }
 
     void flush() throws IOException {
-        FlushRound round = log.beginFlush();
+        PartitionFlushRound round = log.beginFlush();
         round.run();
         assertThat(log.completeFlush(round)).isTrue();
     }

@@ -7,7 +7,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,7 +38,7 @@ final class LogStartOffsetTrackerTest {
 
     private boolean isKnown(LogHarness harness, int sequence) {
         BatchHeader again = BatchHeader.read(Batches.ofProducer(9, 0, sequence, "a value"), 0);
-        return harness.log.checkSequence(again) instanceof SequenceCheck.Duplicate;
+        return harness.log.checkSequence(again) instanceof SequenceCheckResult.Duplicate;
     }
 
     @Test

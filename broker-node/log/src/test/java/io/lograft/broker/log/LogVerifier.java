@@ -86,7 +86,7 @@ public final class LogVerifier {
         Map<Long, Long> timestamps = new HashMap<>();
         String path = files.path(base, PartitionFiles.LOG_SUFFIX);
         try (LogFile log = files.store().open(path, FileStore.OpenMode.READ)) {
-            BatchScanner scanner = new BatchScanner(log, 0, log.sizeBytes(), base);
+            SegmentBatchScanner scanner = new SegmentBatchScanner(log, 0, log.sizeBytes(), base);
             while (scanner.nextVerified()) {
                 var batch = scanner.header();
                 batches++;

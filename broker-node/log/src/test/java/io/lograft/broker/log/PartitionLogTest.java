@@ -10,7 +10,7 @@ import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.broker.log.state.OffsetAndTime;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
@@ -186,12 +186,12 @@ final class PartitionLogTest {
         harness.append(Batches.ofProducer(5, 0, 0, "a"), 1, 1_000);
         long laterMs = 1_001 + LogHarness.SMALL.producerExpiry().toMillis();
         harness.log.tick(laterMs);
-        assertThat(harness.log.checkSequence(batch)).isEqualTo(new SequenceCheck.Duplicate(0, 0));
+        assertThat(harness.log.checkSequence(batch)).isEqualTo(new SequenceCheckResult.Duplicate(0, 0));
         harness.closeCleanly(1);
         harness.open(laterMs);
-        assertThat(harness.log.checkSequence(batch)).isEqualTo(new SequenceCheck.Duplicate(0, 0));
+        assertThat(harness.log.checkSequence(batch)).isEqualTo(new SequenceCheckResult.Duplicate(0, 0));
         harness.log.expireProducers(laterMs);
-        assertThat(harness.log.checkSequence(batch)).isInstanceOf(SequenceCheck.New.class);
+        assertThat(harness.log.checkSequence(batch)).isInstanceOf(SequenceCheckResult.New.class);
     }
 
     @Test
@@ -219,7 +219,7 @@ final class PartitionLogTest {
         for (int i = 0; i < 30; i++) {
             harness.append(Batches.of(500, "abc" + i), 1, 900);
         }
-        FlushRound round = harness.log.beginFlush();
+        PartitionFlushRound round = harness.log.beginFlush();
         assertThat(round.endOffset()).isEqualTo(30);
         harness.log.truncateTo(20, 900);
         round.run();
@@ -235,7 +235,7 @@ final class PartitionLogTest {
     void whatIsAppendedDuringARoundWaitsForTheNext() throws IOException {
         LogHarness harness = harness(LogHarness.SMALL);
         harness.append(Batches.of(500, "a"), 1, 900);
-        FlushRound round = harness.log.beginFlush();
+        PartitionFlushRound round = harness.log.beginFlush();
         assertThatThrownBy(() -> harness.log.beginFlush()).isInstanceOf(IllegalStateException.class);
         harness.append(Batches.of(500, "b"), 1, 900);
         round.run();
@@ -248,7 +248,7 @@ final class PartitionLogTest {
     void aFailedRoundRaisesNothing() throws IOException {
         LogHarness harness = harness(LogHarness.SMALL);
         harness.append(Batches.of(500, "a"), 1, 900);
-        FlushRound round = harness.log.beginFlush();
+        PartitionFlushRound round = harness.log.beginFlush();
         store.failAt(1, Fault.IO_ERROR);
         assertThatThrownBy(round::run).isInstanceOf(IOException.class);
         assertThat(harness.log.completeFlush(round)).isFalse();
@@ -288,13 +288,13 @@ final class PartitionLogTest {
         }
         harness.flush();
         BatchHeader tenth = BatchHeader.read(Batches.ofProducer(9, 0, 10, "value 10"), 0);
-        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheck.Refused.class);
+        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheckResult.Refused.class);
         harness.log.truncateTo(10, 900);
-        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheck.New.class);
+        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheckResult.New.class);
         BatchHeader ninth = BatchHeader.read(Batches.ofProducer(9, 0, 9, "value 9"), 0);
-        assertThat(harness.log.checkSequence(ninth)).isEqualTo(new SequenceCheck.Duplicate(9, 9));
+        assertThat(harness.log.checkSequence(ninth)).isEqualTo(new SequenceCheckResult.Duplicate(9, 9));
         harness.log.startOver(100, 0, List.of());
-        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheck.Refused.class);
+        assertThat(harness.log.checkSequence(tenth)).isInstanceOf(SequenceCheckResult.Refused.class);
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.NamedProducerId;
 import java.io.IOException;
@@ -82,7 +82,7 @@ final class ProducerStateLimiterTest {
         assertThat(budget.states()).isBetween(1_400L, 1_600L);
         assertThat(LongStream.range(3_700, 5_000)).allMatch(this::knows);
         assertThat(harness.log.checkSequence(BatchHeader.read(Batches.ofProducer(STEADY, 0, 45, "x"), 0)))
-                .isInstanceOf(SequenceCheck.Duplicate.class);
+                .isInstanceOf(SequenceCheckResult.Duplicate.class);
         assertThat(budget.refusals().of(ResourceLimitKind.PRODUCER_OVERFLOW)).isPositive();
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -223,7 +223,7 @@ final class RecoveryTest {
         var retry = Batches.ofProducer(71, 0, 2, "a9", "b9");
         assertThat(harness.log.checkSequence(BatchHeader.read(retry, 0)))
                 .as(what)
-                .isInstanceOf(SequenceCheck.Duplicate.class);
+                .isInstanceOf(SequenceCheckResult.Duplicate.class);
         assertThat(harness.log.offsetForTime(1013, Long.MAX_VALUE)).as(what).isPresent();
         harness.abandon();
     }

@@ -12,7 +12,7 @@ import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FaultyFileStore.PowerCut;
 import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker.Outcome;
 import io.lograft.testing.TestSeeds;
@@ -145,7 +145,7 @@ final class TransactionModelTest {
                     : Transactions.batch(id, producer.epoch, producer.nextSequence, fields);
             if (knowsProducers) {
                 assertThat(harness.log.checkSequence(BatchHeader.read(batch, 0)))
-                        .isEqualTo(SequenceCheck.NEW);
+                        .isEqualTo(SequenceCheckResult.NEW);
             }
             model.add(new Appended(offset, id, records, null));
             harness.append(batch, 1, nowMs);

@@ -44,7 +44,7 @@ final class Transactions {
     static List<Seen> readCommitted(PartitionLog log, long from, long end, int maxBytes) throws IOException {
         List<Seen> seen = new ArrayList<>();
         for (long next = from; next < end; ) {
-            CommittedRead read =
+            ReadCommittedResult read =
                     log.readCommitted(next, new ReadLimit(maxBytes, Integer.MAX_VALUE), end, ReadCache.unshared());
             LogReadResult.Batches batches = (LogReadResult.Batches) read.read();
             if (batches.nextOffset() == next) {

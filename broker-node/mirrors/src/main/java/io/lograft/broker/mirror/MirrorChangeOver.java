@@ -93,7 +93,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
 
     private final Request request;
     private final Mirror mirror;
-    private final ChangeOverAttemptRecorder log;
+    private final MirrorChangeOverCommandBuilder log;
     private final MirrorSourceQuiescenceCheck quiescence = new MirrorSourceQuiescenceCheck();
     private final Set<String> notes = new LinkedHashSet<>();
 
@@ -118,7 +118,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
         this.mirror = image.mirrors()
                 .named(request.mirror())
                 .orElseThrow(() -> MirrorFailures.of(MirrorCommandHandler.unknown(request.mirror())));
-        this.log = ChangeOverAttemptRecorder.of(image, mirror.name(), id, self.value());
+        this.log = MirrorChangeOverCommandBuilder.of(image, mirror.name(), id, self.value());
         this.topics = chosen(image);
         boolean isRunning = mirror.state() == Mirror.State.RUNNING;
         if (!request.isFailover() && !isRunning && !topics.isEmpty()) {

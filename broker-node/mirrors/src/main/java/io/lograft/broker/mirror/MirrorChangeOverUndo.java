@@ -47,7 +47,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
         CLEARING
     }
 
-    private final ChangeOverAttemptRecorder log;
+    private final MirrorChangeOverCommandBuilder log;
     private final Collection<TopicId> topics;
 
     /** Why the attempt has failed; empty if no operator waits. */
@@ -62,7 +62,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     private boolean isStepStored;
 
     private MirrorChangeOverUndo(
-            ChangeOverAttemptRecorder log,
+            MirrorChangeOverCommandBuilder log,
             Collection<TopicId> topics,
             Set<String> frozen,
             Optional<RequestFailedException> cause) {
@@ -76,7 +76,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     /** Creates the undo for a failed attempt's own run. It tries once, and then fails with the cause. */
     static MirrorChangeOverUndo after(
             RequestFailedException cause,
-            ChangeOverAttemptRecorder log,
+            MirrorChangeOverCommandBuilder log,
             Collection<TopicId> topics,
             Set<String> frozen) {
         return new MirrorChangeOverUndo(log, topics, frozen, Optional.of(cause));
@@ -85,7 +85,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     /** Creates the undo for an abandoned attempt. It retries until it succeeds, or another attempt takes over. */
     public static MirrorChangeOverUndo ofAbandoned(MirrorProgress progress, long id, BrokerId self) {
         MirrorChangeOverUndo undo = new MirrorChangeOverUndo(
-                new ChangeOverAttemptRecorder(progress.mirror(), id, self.value(), true),
+                new MirrorChangeOverCommandBuilder(progress.mirror(), id, self.value(), true),
                 List.of(),
                 Set.of(),
                 Optional.empty());

@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.broker.mirror.SourceCluster.GroupState;
+import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;

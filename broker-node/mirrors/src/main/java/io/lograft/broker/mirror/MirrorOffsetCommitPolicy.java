@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.broker.mirror.SourceCluster.Position;
+import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;

@@ -104,10 +104,10 @@ public final class MirrorPartitionCore {
                 Check.that(nextRead().isPresent(), "a mirror sends a fetch that is not due");
                 isReading = true;
             }
-            case MirrorPartitionEvent.Fetched(MirrorFetchResult answer) -> {
+            case MirrorPartitionEvent.Fetched(MirrorFetchResult response) -> {
                 isReading = false;
                 if (phase == Phase.CHECKING || phase == Phase.COPYING) {
-                    onFetchResult(answer, nowMs, effects);
+                    onFetchResult(response, nowMs, effects);
                 }
             }
             case MirrorPartitionEvent.Appended(long next) -> {
@@ -183,8 +183,8 @@ public final class MirrorPartitionCore {
         phase = offset < nextOffset ? Phase.CHECKING : Phase.COPYING;
     }
 
-    private void onFetchResult(MirrorFetchResult answer, long nowMs, List<MirrorPartitionEffect> effects) {
-        switch (answer) {
+    private void onFetchResult(MirrorFetchResult response, long nowMs, List<MirrorPartitionEffect> effects) {
+        switch (response) {
             case MirrorFetchResult.Unavailable(String reason) -> interrupt(reason, nowMs);
             case MirrorFetchResult.Throttled throttled -> throttledAtMs = nowMs;
             case MirrorFetchResult.Diverged(long end) ->
@@ -217,19 +217,19 @@ public final class MirrorPartitionCore {
         }
     }
 
-    private void check(MirrorFetchResult.Records answer, long nowMs, List<MirrorPartitionEffect> effects) {
+    private void check(MirrorFetchResult.Records response, long nowMs, List<MirrorPartitionEffect> effects) {
         if (isProbing) {
             // The log is long enough. A new leader learns only after a while how much of it is committed.
             interrupt(
-                    "the source has committed only up to offset " + answer.lastStableOffset()
+                    "the source has committed only up to offset " + response.lastStableOffset()
                             + ", and the copy ends at " + nextOffset,
                     nowMs);
             return;
         }
-        MirrorSourceBatchFilter batches = new MirrorSourceBatchFilter(answer, checkedOffset);
+        MirrorSourceBatchFilter batches = new MirrorSourceBatchFilter(response, checkedOffset);
         if (batches.nextOffset() == checkedOffset) {
             // An answer may also be empty because other partitions have filled it.
-            isProbing = answer.lastStableOffset() <= checkedOffset;
+            isProbing = response.lastStableOffset() <= checkedOffset;
             batches.fault().ifPresent(fault -> suspectFailure(fault, nowMs, effects));
             return;
         }
@@ -244,11 +244,11 @@ public final class MirrorPartitionCore {
         }
     }
 
-    private void copy(MirrorFetchResult.Records answer, long nowMs, List<MirrorPartitionEffect> effects) {
-        MirrorSourceBatchFilter batches = new MirrorSourceBatchFilter(answer, nextOffset);
-        lag.sourceEndsAt(answer.highWatermark(), committedOffset, nowMs);
-        isHeldBack =
-                batches.nextOffset() >= answer.lastStableOffset() && answer.lastStableOffset() < answer.highWatermark();
+    private void copy(MirrorFetchResult.Records response, long nowMs, List<MirrorPartitionEffect> effects) {
+        MirrorSourceBatchFilter batches = new MirrorSourceBatchFilter(response, nextOffset);
+        lag.sourceEndsAt(response.highWatermark(), committedOffset, nowMs);
+        isHeldBack = batches.nextOffset() >= response.lastStableOffset()
+                && response.lastStableOffset() < response.highWatermark();
         hasWarnedOfTombstones &= mayMissTombstones(nowMs);
         if (batches.hasHoles() && mayMissTombstones(nowMs) && !hasWarnedOfTombstones) {
             hasWarnedOfTombstones = true;
@@ -273,7 +273,7 @@ public final class MirrorPartitionCore {
         suspectedSinceMs = NEVER;
         // A compacted topic that kept deleted records could keep a key whose tombstone it never got.
         if (!opened.keepsRecords() || opened.isCompacted()) {
-            wantedStartOffset = Math.max(wantedStartOffset, answer.logStartOffset());
+            wantedStartOffset = Math.max(wantedStartOffset, response.logStartOffset());
         }
         followLogStart(effects);
     }

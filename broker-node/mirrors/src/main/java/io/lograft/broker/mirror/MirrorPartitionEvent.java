@@ -16,7 +16,7 @@ public sealed interface MirrorPartitionEvent {
     /** The requested fetch is in flight. */
     record ReadSent() implements MirrorPartitionEvent {}
 
-    record Fetched(MirrorFetchResult answer) implements MirrorPartitionEvent {}
+    record Fetched(MirrorFetchResult result) implements MirrorPartitionEvent {}
 
     /** An append is committed. */
     record Appended(long nextOffset) implements MirrorPartitionEvent {}

@@ -1,6 +1,6 @@
 package io.lograft.broker.mirror;
 
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchReader;
@@ -29,7 +29,8 @@ public final class MirrorSourceBatchFilter {
     /** An empty batch stands for 2^31 offsets, so a longer gap would take megabytes. No real log has one. */
     static final long GAP_MAX = 1L << 45;
 
-    private static final BatchValidator VALIDATOR = BatchValidator.forOtherLogs(RecordSettingTable.BATCH_BYTES_LIMIT);
+    private static final BatchValidator VALIDATOR =
+            BatchValidator.forOtherLogs(ProducedRecordSettingTable.BATCH_BYTES_LIMIT);
     private static final int LEGACY_BATCH_BYTES = 64 << 10;
 
     private final List<RecordBatch> visible = new ArrayList<>();

@@ -55,7 +55,7 @@ public sealed interface MirrorTopicPlan {
      * @param link present if the source is a Lograft that mirrors the topic, or did
      */
     record SourceTopicInfo(
-            SourceClusterMetadata.Topic topic, SourceCluster.Settings settings, Optional<TopicLink> link) {}
+            SourceClusterMetadata.Topic topic, SourceClusterClient.Settings settings, Optional<TopicLink> link) {}
 
     static MirrorTopicPlan of(
             ClusterImage image, Mirror mirror, SourceClusterMetadata view, SourceTopicInfo offer, long wallMs) {

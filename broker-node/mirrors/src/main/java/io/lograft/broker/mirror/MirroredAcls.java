@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 public record MirroredAcls(List<AccessRule> rules, List<String> notes) {
 
     /** Throws {@link RequestFailedException} if the ACLs cannot be copied safely into a cluster with these entries. */
-    public static MirroredAcls of(SourceCluster.Acls source, Collection<AccessEntry> here) {
+    public static MirroredAcls of(SourceClusterClient.Acls source, Collection<AccessEntry> here) {
         List<AccessRule> rules = new ArrayList<>();
         List<String> left = new ArrayList<>(source.foreign());
         for (AccessRule rule : source.rules()) {
@@ -65,7 +65,8 @@ public record MirroredAcls(List<AccessRule> rules, List<String> notes) {
         return rule.resource().type() != Resource.Type.CLUSTER;
     }
 
-    private static void checkDenials(SourceCluster.Acls source, List<AccessRule> rules, Collection<AccessEntry> here) {
+    private static void checkDenials(
+            SourceClusterClient.Acls source, List<AccessRule> rules, Collection<AccessEntry> here) {
         if (!source.foreignDenials().isEmpty()) {
             throw refusal("these ACLs of the source deny something, and have no form here: "
                     + Amount.some(source.foreignDenials()) + ". Leave --acls out, and add the ACLs yourself");

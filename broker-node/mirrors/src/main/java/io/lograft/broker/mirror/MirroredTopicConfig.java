@@ -27,7 +27,7 @@ public record MirroredTopicConfig(SortedMap<String, String> values, SortedMap<St
     private static final Set<String> RETENTION =
             Set.of(RetentionSettingTable.RETENTION_MS.topicKey(), RetentionSettingTable.RETENTION_BYTES.topicKey());
 
-    static MirroredTopicConfig of(SourceCluster.Settings source) {
+    static MirroredTopicConfig of(SourceClusterClient.Settings source) {
         MirroredTopicConfig copied = new MirroredTopicConfig(new TreeMap<>(), new TreeMap<>());
         source.values().forEach((key, value) -> {
             // If the clusters' defaults differ, this one must not delete what the source keeps.

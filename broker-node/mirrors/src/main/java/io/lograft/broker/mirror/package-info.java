@@ -7,7 +7,7 @@
  * {@link io.lograft.broker.mirror.MirrorOffsetBarrier} lets them pass.
  * {@link io.lograft.broker.mirror.MirrorChangeOver} makes the topics writable, and
  * {@link io.lograft.broker.mirror.MirrorChangeOverUndo} cleans up if it fails or its broker dies.
- * {@link io.lograft.broker.mirror.SourceCluster} is the port to the source. Package {@code mirror.runtime} is the
+ * {@link io.lograft.broker.mirror.SourceClusterClient} is the port to the source. Package {@code mirror.runtime} is the
  * shell.
  */
 package io.lograft.broker.mirror;

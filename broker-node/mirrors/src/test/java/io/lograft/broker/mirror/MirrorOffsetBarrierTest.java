@@ -3,8 +3,8 @@ package io.lograft.broker.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.mirror.MirrorOffsetBarrier.Snapshot;
-import io.lograft.broker.mirror.SourceCluster.GroupState;
-import io.lograft.broker.mirror.SourceCluster.Position;
+import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;

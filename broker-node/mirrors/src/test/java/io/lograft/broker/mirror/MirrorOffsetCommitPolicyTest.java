@@ -2,7 +2,7 @@ package io.lograft.broker.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.mirror.SourceCluster.Position;
+import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;

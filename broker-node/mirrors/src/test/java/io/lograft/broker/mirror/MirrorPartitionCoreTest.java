@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -296,7 +296,7 @@ class MirrorPartitionCoreTest {
     @Test
     void aBatchAboveTheLimitOfAnyTopicStopsTheCopyAtItsOffset() {
         source.add(batchOfBytes(2 << 20));
-        source.add(batchOfBytes(RecordSettingTable.BATCH_BYTES_LIMIT));
+        source.add(batchOfBytes(ProducedRecordSettingTable.BATCH_BYTES_LIMIT));
         copy.settle();
 
         assertThat(copy.end()).isOne();

@@ -41,7 +41,7 @@ final class MirroredAclsTest {
 
     @Test
     void aDenialThatHasNoFormHereIsRefused() {
-        SourceCluster.Acls acls = new SourceCluster.Acls(List.of(ALL_READ), List.of("odd"), List.of("odd"));
+        SourceClusterClient.Acls acls = new SourceClusterClient.Acls(List.of(ALL_READ), List.of("odd"), List.of("odd"));
 
         assertThatThrownBy(() -> MirroredAcls.of(acls, List.of())).hasMessageContaining("have no form here: odd");
     }
@@ -74,7 +74,7 @@ final class MirroredAclsTest {
         assertThat(copied.notes()).singleElement().asString().contains("User:eve");
     }
 
-    private static SourceCluster.Acls acls(AccessRule... rules) {
-        return new SourceCluster.Acls(List.of(rules), List.of(), List.of());
+    private static SourceClusterClient.Acls acls(AccessRule... rules) {
+        return new SourceClusterClient.Acls(List.of(rules), List.of(), List.of());
     }
 }

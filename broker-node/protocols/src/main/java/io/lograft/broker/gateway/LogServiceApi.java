@@ -248,7 +248,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         // A leader counts new producers by client, so it has to know an anonymous one's address too.
         Optional<CallerIdentity> user = caller.map(Caller::identity).filter(who -> !who.isBroker());
         Tenant tenant = tenant();
-        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
+        SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
         PublishSession<Q, R> session = new PublishSession<>(
                 form,
                 (ServerCallStreamObserver<R>) responses,
@@ -272,10 +272,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> responses) {
         Tenant tenant = tenant();
-        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
+        SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
         SubscribeSession session =
                 new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses, queued);
-        GroupMemberCaller client = GroupMemberCaller.ofThisCall();
+        SimpleApiMemberIdentity client = SimpleApiMemberIdentity.ofThisCall();
         Runnable serving = () -> {
             try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
                 new SubscribePollLoop(session, start -> gateway.reader(start, client, memory)).run();
@@ -298,10 +298,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     @Override
     public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> responses) {
         Tenant tenant = tenant();
-        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
+        SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
         SimpleApiWorkerSession session =
                 new SimpleApiWorkerSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
-        GroupMemberCaller client = GroupMemberCaller.ofThisCall();
+        SimpleApiMemberIdentity client = SimpleApiMemberIdentity.ofThisCall();
         Runnable serving = () -> {
             try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
                 session.run(queues, client, memory);
@@ -352,7 +352,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             StreamObserver<R> response,
             Function<EmbeddedConsumerMemoryBudget.ConsumerMemory, R> work) {
         Tenant tenant = tenant();
-        QueuedRequestMemory queued = new QueuedRequestMemory(budgets, tenant);
+        SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
         if (!queued.tryTake(request.getSerializedSize())) {
             queued.close();
             response.onError(queued.refusal());

@@ -73,7 +73,7 @@ final class PublishSession<Q, R> extends SimpleApiStreamSession<Q, R> {
             Function<String, PublishStreamWriter> writers,
             Function<String, Optional<Failure>> refusals,
             Limits limits,
-            QueuedRequestMemory memory) {
+            SimpleApiRequestMemory memory) {
         super(observer, memory);
         this.form = form;
         this.writers = writers;

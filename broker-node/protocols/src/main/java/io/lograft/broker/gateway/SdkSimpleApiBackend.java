@@ -58,7 +58,7 @@ final class SdkSimpleApiBackend implements SimpleApiBackend {
     private final PublishInFlightLimiter streamBytes = new PublishInFlightLimiter(STREAM_BYTES_MAX);
     private final PerUserClientPool userClients;
     private final Lazy<Connection> connection;
-    private final TransactionRunnerCache runners;
+    private final SimpleApiTransactionRunnerCache runners;
     private final String rack;
     private volatile boolean isClosed;
 
@@ -70,7 +70,7 @@ final class SdkSimpleApiBackend implements SimpleApiBackend {
         this.userClients = new PerUserClientPool(() -> clients.charged().asBroker(REQUEST_TIMEOUT));
         this.rack = clients.rack();
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
-        this.runners = new TransactionRunnerCache(
+        this.runners = new SimpleApiTransactionRunnerCache(
                 id -> new SimpleApiTransactionRunner(connection.value().cluster(), id, OPTIONS));
     }
 
@@ -134,7 +134,7 @@ final class SdkSimpleApiBackend implements SimpleApiBackend {
     @Override
     public SubscribeStreamReader reader(
             SubscribeRequest.Start start,
-            GroupMemberCaller client,
+            SimpleApiMemberIdentity client,
             EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
         checkOpen();
         // The interceptor cannot know which topics a group will assign, so a member reads with its client's
@@ -257,10 +257,10 @@ final class SdkSimpleApiBackend implements SimpleApiBackend {
     @Override
     public void close() {
         isClosed = true;
-        connection.ifCreated().ifPresent(made -> {
-            made.producer().close(Duration.ZERO);
-            made.streams().close(Duration.ZERO);
-            made.cluster().close();
+        connection.ifCreated().ifPresent(created -> {
+            created.producer().close(Duration.ZERO);
+            created.streams().close(Duration.ZERO);
+            created.cluster().close();
         });
     }
 }

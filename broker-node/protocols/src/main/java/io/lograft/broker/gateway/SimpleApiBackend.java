@@ -59,7 +59,9 @@ interface SimpleApiBackend extends AutoCloseable {
 
     /** Opens a reader for one stream, whose first message has been validated. */
     SubscribeStreamReader reader(
-            SubscribeRequest.Start start, GroupMemberCaller client, EmbeddedConsumerMemoryBudget.ConsumerMemory memory);
+            SubscribeRequest.Start start,
+            SimpleApiMemberIdentity client,
+            EmbeddedConsumerMemoryBudget.ConsumerMemory memory);
 
     /** Reads committed records from an offset on. */
     Read read(TopicPartition partition, long offset, Limits limits, EmbeddedConsumerMemoryBudget.ConsumerMemory memory);

@@ -19,7 +19,7 @@ abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(SimpleApiStreamSession.class);
 
     final ServerCallStreamObserver<R> observer;
-    final QueuedRequestMemory memory;
+    final SimpleApiRequestMemory memory;
 
     @GuardedBy("this")
     boolean isReadingPaused;
@@ -37,7 +37,7 @@ abstract class SimpleApiStreamSession<Q, R> implements StreamObserver<Q> {
         void run() throws InterruptedException;
     }
 
-    SimpleApiStreamSession(ServerCallStreamObserver<R> observer, QueuedRequestMemory memory) {
+    SimpleApiStreamSession(ServerCallStreamObserver<R> observer, SimpleApiRequestMemory memory) {
         this.observer = observer;
         this.memory = memory;
     }

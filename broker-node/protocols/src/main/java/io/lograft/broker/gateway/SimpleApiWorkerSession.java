@@ -65,7 +65,7 @@ final class SimpleApiWorkerSession extends SimpleApiStreamSession<WorkRequest, W
     private QueueConsumer receiving;
 
     /** Begins to read. */
-    SimpleApiWorkerSession(ServerCallStreamObserver<WorkResponse> observer, QueuedRequestMemory memory) {
+    SimpleApiWorkerSession(ServerCallStreamObserver<WorkResponse> observer, SimpleApiRequestMemory memory) {
         super(observer, memory);
         begin();
     }
@@ -164,7 +164,7 @@ final class SimpleApiWorkerSession extends SimpleApiStreamSession<WorkRequest, W
 
     // ---- the stream's thread
 
-    void run(SimpleApiQueueClient gateway, GroupMemberCaller member, ReadMemory batches) {
+    void run(SimpleApiQueueClient gateway, SimpleApiMemberIdentity member, ReadMemory batches) {
         serve("Work", () -> {
             WorkRequest.Start startRequest = awaitStart();
             if (startRequest != null) {

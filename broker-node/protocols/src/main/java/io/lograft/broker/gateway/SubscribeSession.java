@@ -34,7 +34,7 @@ final class SubscribeSession extends SimpleApiStreamSession<SubscribeRequest, Su
     private boolean hasGroup;
 
     /** Begins to read. */
-    SubscribeSession(ServerCallStreamObserver<SubscribeResponse> observer, QueuedRequestMemory memory) {
+    SubscribeSession(ServerCallStreamObserver<SubscribeResponse> observer, SimpleApiRequestMemory memory) {
         super(observer, memory);
         begin();
     }

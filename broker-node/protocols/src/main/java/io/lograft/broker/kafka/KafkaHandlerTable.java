@@ -19,7 +19,7 @@ import io.lograft.broker.kafka.cluster.DescribeTopicPartitionsHandler;
 import io.lograft.broker.kafka.cluster.MetadataHandler;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.fetch.FetchHandler;
-import io.lograft.broker.kafka.fetch.FetchMemory;
+import io.lograft.broker.kafka.fetch.FetchMemoryLimiter;
 import io.lograft.broker.kafka.fetch.ListOffsetsHandler;
 import io.lograft.broker.kafka.fetch.OffsetForLeaderEpochHandler;
 import io.lograft.broker.kafka.group.ClassicMembershipHandlers;
@@ -31,35 +31,35 @@ import io.lograft.broker.kafka.group.GroupOffsetHandlers;
 import io.lograft.broker.kafka.group.OffsetDeletionHandler;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.produce.DescribeProducersHandler;
+import io.lograft.broker.kafka.produce.InitProducerIdHandler;
 import io.lograft.broker.kafka.produce.ProduceHandler;
-import io.lograft.broker.kafka.produce.ProducerIdHandler;
 import io.lograft.broker.kafka.security.AclHandlers;
 import io.lograft.broker.kafka.security.QuotaHandlers;
 import io.lograft.broker.kafka.security.ScramHandlers;
+import io.lograft.broker.kafka.share.ShareFetchAndAckHandlers;
 import io.lograft.broker.kafka.share.ShareMemberHandlers;
 import io.lograft.broker.kafka.share.ShareOffsetHandlers;
-import io.lograft.broker.kafka.share.ShareRecordHandlers;
 import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
 import io.lograft.broker.kafka.transaction.TransactionHandlers;
 import io.lograft.broker.kafka.transaction.TxnOffsetCommitHandler;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.ShareGroupService;
-import io.lograft.broker.service.AccessChangeService;
 import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.LocalReplicaDescriber;
-import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIdAllocator;
 import io.lograft.broker.service.RecordDeletionService;
-import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.TimeoutCommandSubmitter;
+import io.lograft.broker.service.TimedMetadataCommandSubmitter;
 import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
-import io.lograft.broker.service.quorum.QuorumReader;
-import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -77,7 +77,7 @@ public final class KafkaHandlerTable {
     private final KafkaMetadataView cluster;
     private final MetadataCommandBatchFactory batches;
     private final ProduceLimits limits;
-    private final FetchMemory fetchMemory;
+    private final FetchMemoryLimiter fetchMemory;
     private final BrokerMetrics metrics;
     private BooleanSupplier areTransactionsAvailable = () -> false;
 
@@ -89,14 +89,14 @@ public final class KafkaHandlerTable {
      */
     public KafkaHandlerTable(
             KafkaMetadataView cluster,
-            TimeoutCommandSubmitter controller,
+            TimedMetadataCommandSubmitter controller,
             ProduceLimits limits,
             long fetchBytes,
             BrokerMetrics metrics) {
         this.cluster = cluster;
         this.batches = new MetadataCommandBatchFactory(cluster, controller, limits);
         this.limits = limits;
-        this.fetchMemory = new FetchMemory(fetchBytes);
+        this.fetchMemory = new FetchMemoryLimiter(fetchBytes);
         this.metrics = metrics;
     }
 
@@ -111,7 +111,8 @@ public final class KafkaHandlerTable {
     }
 
     /** Adds fetches and offset lookups. Fetches run on {@code readers}, where they may wait for the disk. */
-    public KafkaHandlerTable addReads(PartitionReader reader, LeaderOffsetLookup offsets, EventLoopGroup readers) {
+    public KafkaHandlerTable addReads(
+            PartitionFetchCursorFactory reader, LeaderOffsetLookup offsets, EventLoopGroup readers) {
         handlers.put(
                 ApiKeys.FETCH,
                 new FetchHandler(new FetchHandler.Environment(cluster, reader, fetchMemory, metrics), readers));
@@ -153,8 +154,8 @@ public final class KafkaHandlerTable {
     private void addShareGroups(ShareGroupService shareGroups) {
         ShareMemberHandlers members = new ShareMemberHandlers(cluster, shareGroups);
         ShareOffsetHandlers offsets = new ShareOffsetHandlers(cluster, shareGroups);
-        ShareRecordHandlers records = new ShareRecordHandlers(
-                new ShareRecordHandlers.Environment(cluster, shareGroups.queues(), fetchMemory, metrics));
+        ShareFetchAndAckHandlers records = new ShareFetchAndAckHandlers(
+                new ShareFetchAndAckHandlers.Environment(cluster, shareGroups.queues(), fetchMemory, metrics));
         handlers.put(ApiKeys.SHARE_GROUP_HEARTBEAT, members::heartbeat);
         handlers.put(ApiKeys.SHARE_GROUP_DESCRIBE, members::describe);
         handlers.put(ApiKeys.SHARE_FETCH, records::fetch);
@@ -168,7 +169,7 @@ public final class KafkaHandlerTable {
         areTransactionsAvailable = transactions::isAvailable;
         TransactionHandlers producers = new TransactionHandlers(cluster, transactions);
         TransactionAdminHandlers tools = new TransactionAdminHandlers(cluster, transactions);
-        handlers.put(ApiKeys.INIT_PRODUCER_ID, new ProducerIdHandler(producerIds, producers));
+        handlers.put(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds, producers));
         handlers.put(ApiKeys.ADD_PARTITIONS_TO_TXN, producers::addPartitions);
         handlers.put(ApiKeys.ADD_OFFSETS_TO_TXN, producers::addOffsets);
         handlers.put(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(cluster, transactions));
@@ -178,7 +179,8 @@ public final class KafkaHandlerTable {
         handlers.put(ApiKeys.WRITE_TXN_MARKERS, tools::abort);
     }
 
-    public KafkaHandlerTable addTopics(TopicAdminService changes, SettingSources sources, boolean autoCreatesTopics) {
+    public KafkaHandlerTable addTopics(
+            TopicAdminService changes, EffectiveSettingResolver sources, boolean autoCreatesTopics) {
         AutoTopicCreator creation = new AutoTopicCreator(changes, batches, autoCreatesTopics);
         TopicHandlers topics =
                 new TopicHandlers(cluster, changes, batches, new DescribeConfigsHandler(cluster, sources));
@@ -193,7 +195,7 @@ public final class KafkaHandlerTable {
     public KafkaHandlerTable addConfigs(
             TopicAdminService topics,
             DynamicConfigService changes,
-            SettingSources sources,
+            EffectiveSettingResolver sources,
             DeadLetterTopicAuthorizer deadLetters) {
         AlterConfigsHandlers settings =
                 new AlterConfigsHandlers(cluster, topics, batches, changes, sources, deadLetters);
@@ -205,7 +207,7 @@ public final class KafkaHandlerTable {
     }
 
     public KafkaHandlerTable addClusterAdmin(
-            PartitionAdminService changes, QuorumReader quorum, LogDirectoryOperations logDirectories) {
+            PartitionAdminService changes, QuorumDescriber quorum, LogDirectoryAdminOperations logDirectories) {
         PartitionAdminHandlers partitions = new PartitionAdminHandlers(cluster, changes, batches);
         LogDirHandlers directories = new LogDirHandlers(cluster, logDirectories);
         handlers.put(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(cluster));
@@ -219,7 +221,7 @@ public final class KafkaHandlerTable {
         return this;
     }
 
-    public KafkaHandlerTable addSecurity(AccessChangeService changes) {
+    public KafkaHandlerTable addSecurity(UserAclQuotaChangeService changes) {
         AclHandlers rules = new AclHandlers(cluster, changes);
         ScramHandlers passwords = new ScramHandlers(cluster, changes);
         QuotaHandlers quotas = new QuotaHandlers(cluster, changes);

@@ -10,7 +10,7 @@ import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.connection.UnreadableRequestException;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.broker.kafka.mapping.KafkaPartitionExtractor;
+import io.lograft.broker.kafka.mapping.KafkaRequestPartitionExtractor;
 import io.lograft.broker.kafka.security.AuthorizedOperations;
 import io.lograft.broker.kafka.security.KafkaDenialResponseBuilder;
 import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
@@ -54,7 +54,7 @@ public final class KafkaRequestDispatcher {
                 LeaderReadinessGate waits = call.connection().authenticator().needsAuthentication()
                         ? LeaderReadinessGate.NONE
                         : leaderWaits;
-                return waits.whenReady(() -> KafkaPartitionExtractor.of(call.request(), cluster));
+                return waits.whenReady(() -> KafkaRequestPartitionExtractor.of(call.request(), cluster));
             }
 
             @Override
@@ -91,7 +91,7 @@ public final class KafkaRequestDispatcher {
             AuthorizedOperations.addIfRequested(call);
             handler.handle(call);
         } catch (RequestFailedException refused) {
-            call.answer(KafkaDenialResponseBuilder.of(call, call.request(), refused.refusal()));
+            call.respond(KafkaDenialResponseBuilder.of(call, call.request(), refused.refusal()));
         }
         caller.chargeTime(System.nanoTime() - startNs);
     }

@@ -78,7 +78,9 @@ public final class EventLog {
         trackProblem(Problem.BELOW_MINIMUM, image.belowMinimumCount() > 0, wallMs);
         trackProblem(Problem.UNDER_REPLICATED, image.underReplicatedCount() > 0, wallMs);
         trackProblem(
-                Problem.LEADER_UNREACHABLE, !UnreachableLeaderFinder.of(image).isEmpty(), wallMs);
+                Problem.LEADER_UNREACHABLE,
+                !KafkaUnreachableLeaderFinder.of(image).isEmpty(),
+                wallMs);
     }
 
     /** Records whether the quorum lacks voters, which the metadata do not show. */

@@ -24,7 +24,7 @@ public final class MetricsHistoryRecorder {
     private long lastSumsMs;
     private Optional<Duration> lastCpuTime = Optional.empty();
     private long lastCpuMs;
-    private volatile List<GroupLags.TopicLag> lags = List.of();
+    private volatile List<GroupLagCalculator.TopicLag> lags = List.of();
 
     public MetricsHistoryRecorder(long wallMs) {
         lastSumsMs = wallMs;
@@ -75,9 +75,9 @@ public final class MetricsHistoryRecorder {
                         p99Ms));
     }
 
-    public void recordLags(long wallMs, List<GroupLags.TopicLag> sampled) {
+    public void recordLags(long wallMs, List<GroupLagCalculator.TopicLag> sampled) {
         Map<MetricsTimeSeries.Key, Double> values = new HashMap<>();
-        for (GroupLags.TopicLag lag : sampled) {
+        for (GroupLagCalculator.TopicLag lag : sampled) {
             values.put(
                     new MetricsTimeSeries.Key(Measure.LAG_RECORDS, lag.topic(), lag.group()), (double) lag.records());
             values.put(new MetricsTimeSeries.Key(Measure.LAG_SECONDS, lag.topic(), lag.group()), lag.ageMs() / 1_000.0);
@@ -127,7 +127,7 @@ public final class MetricsHistoryRecorder {
     }
 
     /** The last sample of all groups that this broker coordinates. */
-    public List<GroupLags.TopicLag> lags() {
+    public List<GroupLagCalculator.TopicLag> lags() {
         return lags;
     }
 }

@@ -3,8 +3,8 @@ package io.lograft.broker.monitoring;
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,24 +21,24 @@ public record OpenTransactionMetrics(long heldBackRecords, List<ProducerStatus> 
     private static final long QUERY_TIMEOUT_MS = 1_000;
 
     /** Asks only the partitions that hold records back. If one answers late, its transactions are left out. */
-    public static CompletableFuture<OpenTransactionMetrics> of(Collection<PartitionRuntime> replicas) {
+    public static CompletableFuture<OpenTransactionMetrics> of(Collection<ReplicaRuntime> replicas) {
         long records = 0;
-        List<CompletableFuture<List<ProducerStatus>>> answers = new ArrayList<>();
-        for (PartitionRuntime replica : replicas) {
-            ReplicaReadView view = replica.view();
+        List<CompletableFuture<List<ProducerStatus>>> responses = new ArrayList<>();
+        for (ReplicaRuntime replica : replicas) {
+            ReplicaReadBounds view = replica.view();
             if (view.isLeader() && view.lastStableOffset() < view.highWatermark()) {
                 records += view.highWatermark() - Math.max(view.lastStableOffset(), view.logStartOffset());
-                answers.add(replica.queries()
+                responses.add(replica.queries()
                         .openTransactions()
                         .completeOnTimeout(List.of(), QUERY_TIMEOUT_MS, TimeUnit.MILLISECONDS));
             }
         }
         long heldBackRecords = records;
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(all -> new OpenTransactionMetrics(
                         heldBackRecords,
-                        answers.stream()
-                                .flatMap(answer -> answer.join().stream())
+                        responses.stream()
+                                .flatMap(response -> response.join().stream())
                                 .toList()));
     }
 

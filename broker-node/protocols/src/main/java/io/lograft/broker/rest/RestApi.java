@@ -13,9 +13,9 @@ import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
 import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
 import io.lograft.model.ErrorCode;
@@ -133,7 +133,7 @@ public final class RestApi implements HttpRouter.Handler {
             RestApiRoute route, List<String> variables, WebRequest request, Consumer<RestErrorException> onFailure) {
         CallerIdentity who = senders.identity().apply(request);
         String clientId = request.header(CallHeaders.CLIENT_ID.name()).orElse("");
-        ConnectionMeters connection = new ConnectionMeters(authorizer.clients(), ClientKey.REST, who.host(), 0);
+        ConnectionMeters connection = new ConnectionMeters(authorizer.clients(), ClientUsageKey.REST, who.host(), 0);
         Tenant tenant = Tenant.of(who);
         try (TenantFairSharePool.Lease memory = budgets.queuedRequests().lease(tenant)) {
             connection.setSoftware(
@@ -193,7 +193,7 @@ public final class RestApi implements HttpRouter.Handler {
         }
         return switch (route) {
             case DESCRIBE_API -> WebResponse.of(200, "application/json", openApi());
-            case LIST_TOPICS -> RestReads.topics(call);
+            case LIST_TOPICS -> RestRecordReader.topics(call);
             case WRITE_BATCH -> {
                 RestEmbeddedFormat format = RestEmbeddedFormat.ofContent(
                         request.header("Content-Type").orElse(""));
@@ -204,16 +204,16 @@ public final class RestApi implements HttpRouter.Handler {
                         call,
                         records -> RestRawBodyParser.read(request.content(), call.parameters(), records),
                         onFailure);
-            case READ -> RestReads.records(call);
-            case RECEIVE -> RestQueues.receive(call);
-            case SETTLE -> RestQueues.settle(call);
+            case READ -> RestRecordReader.records(call);
+            case RECEIVE -> RestQueueEndpoints.receive(call);
+            case SETTLE -> RestQueueEndpoints.settle(call);
         };
     }
 
     /** The whole body is read before its first record is written, so a malformed one writes nothing. */
     private static WebResponse write(
             RestRequestContext call, Consumer<RestProduceRecords> reading, Consumer<RestErrorException> onFailure) {
-        RestWrites writes = RestWrites.of(call.parameters());
+        RestRecordWriter writes = RestRecordWriter.of(call.parameters());
         RestProduceRecords records = new RestProduceRecords(call.name(), call.memory());
         long startNs = System.nanoTime();
         try {
@@ -222,7 +222,7 @@ public final class RestApi implements HttpRouter.Handler {
             call.caller().chargeTime(System.nanoTime() - startNs);
         }
         List<PublishResponse> results = writes.write(call, records.all());
-        Optional<RestErrorException> failure = RestWrites.failureOf(results);
+        Optional<RestErrorException> failure = RestRecordWriter.failureOf(results);
         failure.ifPresent(onFailure);
         return writes.response(results, failure);
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.rest;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FailedResult;
 import io.lograft.model.Failure;
@@ -48,7 +48,7 @@ record RestErrorException(Failure failure) implements FailedResult {
         return switch (failure.remedy()) {
             // Each request has a stream of its own, and another producer's name would write duplicates.
             case RESEND_RECORDS ->
-                NamedProducerFailures.advise(failure, "repeat the same request once the cause is gone")
+                NamedProducerFailureTracker.advise(failure, "repeat the same request once the cause is gone")
                         .message();
             case PROVIDE_CREDENTIALS -> failure.reason() + "; send an Authorization header over HTTPS";
             case NONE, START_BROKER -> failure.message();

@@ -1,7 +1,7 @@
 package io.lograft.broker.api;
 
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
@@ -22,7 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** A cluster of three brokers whose metadata are in this object; commands are carried out at once. */
-public final class ClusterFixture implements ClusterState, CommandSubmitter {
+public final class ClusterFixture implements ClusterState, MetadataCommandSubmitter {
     public final List<MetadataCommand> commands = new ArrayList<>();
     public final Map<BrokerId, BrokerAddress> external = new TreeMap<>();
     private volatile ClusterImage image = ClusterImage.empty();

@@ -1,6 +1,6 @@
 package io.lograft.broker.fuzz;
 
-import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Two directories; each move succeeds or fails at once, and one to a place without a name finds the broker stopping. */
-public final class FuzzedDirectories implements LogDirectoryOperations {
+public final class FuzzedDirectories implements LogDirectoryAdminOperations {
     private final List<Move> moves = new ArrayList<>();
 
     @Override

@@ -366,7 +366,7 @@ class LogServiceApiTest {
         @Override
         public SubscribeStreamReader reader(
                 SubscribeRequest.Start start,
-                GroupMemberCaller client,
+                SimpleApiMemberIdentity client,
                 EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
             return new FakeReader();
         }

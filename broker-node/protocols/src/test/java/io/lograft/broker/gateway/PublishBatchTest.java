@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 final class PublishBatchTest {
     private final FakeCall<PublishBatchResponse> call = new FakeCall<>();
     private final FakeWriter writer = new FakeWriter();
-    private final QueuedRequestMemory memory =
-            new QueuedRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here"));
+    private final SimpleApiRequestMemory memory =
+            new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here"));
     private final PublishSession<PublishBatchRequest, PublishBatchResponse> session = new PublishSession<>(
             PublishMessageAdapter.BATCH,
             call,
@@ -97,8 +97,8 @@ final class PublishBatchTest {
         FakeCall<PublishBatchResponse> refused = new FakeCall<>();
         PublishBatchRequest tiny =
                 batch(PublishSequenceValidator.BATCH_RECORDS_MAX).build();
-        try (QueuedRequestMemory others = new QueuedRequestMemory(budgets, tenant);
-                QueuedRequestMemory own = new QueuedRequestMemory(budgets, tenant)) {
+        try (SimpleApiRequestMemory others = new SimpleApiRequestMemory(budgets, tenant);
+                SimpleApiRequestMemory own = new SimpleApiRequestMemory(budgets, tenant)) {
             // There is room for the batch's bytes, but not for its objects.
             assertThat(others.tryTake(budgets.queuedRequests().shareMax() - 2L * tiny.getSerializedSize()))
                     .isTrue();

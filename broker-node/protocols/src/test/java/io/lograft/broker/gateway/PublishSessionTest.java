@@ -33,7 +33,7 @@ final class PublishSessionTest {
             this::writer,
             topic -> Optional.empty(),
             LIMITS,
-            new QueuedRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
+            new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
     private final Thread thread = Thread.ofVirtual().start(session::run);
     private volatile RuntimeException refusal;
     private volatile String name;

@@ -30,8 +30,8 @@ final class SubscribePollLoopTest {
     private static final TopicPartition SECOND = new TopicPartition("t", 1);
 
     private final FakeCall<SubscribeResponse> call = new FakeCall<>();
-    private final SubscribeSession session =
-            new SubscribeSession(call, new QueuedRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
+    private final SubscribeSession session = new SubscribeSession(
+            call, new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
     private final FakeReader reader = new FakeReader();
     private final Thread thread =
             Thread.ofVirtual().start(() -> new SubscribePollLoop(session, start -> reader.madeFor(start)).run());
@@ -319,7 +319,7 @@ final class SubscribePollLoopTest {
     void nothingIsReadFromTheStreamWhileTooManyMessagesWait() {
         FakeCall<SubscribeResponse> other = new FakeCall<>();
         SubscribeSession nobodyDrains = new SubscribeSession(
-                other, new QueuedRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
+                other, new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
         nobodyDrains.onNext(SubscribeRequest.newBuilder()
                 .setStart(SubscribeRequest.Start.newBuilder().addTopics("t").setCreditBytes(1))
                 .build());

@@ -3,8 +3,8 @@ package io.lograft.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimits;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
@@ -44,9 +44,9 @@ final class KafkaListenerTest {
 
     @Test
     void acceptingPausesAtTheRateAndGoesOnInTheNextSecond() {
-        int unlimited = ConnectionConfig.UNLIMITED;
+        int unlimited = ConnectionLimitsConfig.UNLIMITED;
         ConnectionAdmission admission = new ConnectionAdmission(
-                new ConnectionConfig(unlimited, unlimited, Map.of(), 2, Duration.ZERO, Duration.ZERO),
+                new ConnectionLimitsConfig(unlimited, unlimited, Map.of(), 2, Duration.ZERO, Duration.ZERO),
                 new ConnectionLimits(100, 40, 10, 10, 10),
                 BrokerResourcePools.ofThisProcess(),
                 Optional.empty());

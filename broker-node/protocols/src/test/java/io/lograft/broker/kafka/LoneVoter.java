@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.model.BrokerId;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A metadata quorum of one voter, this broker, whose log has 9 entries. */
-final class LoneVoter implements QuorumReader.LocalState {
+final class LoneVoter implements QuorumDescriber.LocalState {
     @Override
     public BrokerId self() {
         return FuzzedBroker.SELF;

@@ -3,16 +3,16 @@ package io.lograft.broker.kafka;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueOperations;
-import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -32,7 +32,7 @@ public final class ScriptedQueues implements QueueOperations {
     public final List<QueueAcquireRequest> demands = new ArrayList<>();
     public final Map<Setting<?>, String> settings = new HashMap<>();
     public QueueTopics topics = new QueueTopics(ErrorCode.NONE, "", List.of(ServedBroker.TOPIC));
-    public QueueStatus status = QueueStatus.NOT_STARTED;
+    public QueuePartitionStatus status = QueuePartitionStatus.NOT_STARTED;
 
     /** The answer to each demand. Without one, a demand waits until it is ended. */
     public Optional<List<QueueAcquireResult>> records = Optional.of(List.of());
@@ -40,12 +40,14 @@ public final class ScriptedQueues implements QueueOperations {
     private int workerCount;
 
     @Override
-    public QueueWorker open(String queue, String member, QueueWorkerKind kind, QueueWorker.Listener listener) {
+    public BrokerQueueWorkerSession open(
+            String queue, String member, QueueWorkerKind kind, BrokerQueueWorkerSession.Listener listener) {
         return new Worker(++workerCount);
     }
 
     @Override
-    public CompletableFuture<QueueAdminResult> command(String queue, PartitionId partition, QueueAdminCommand command) {
+    public CompletableFuture<QueueAdminResult> command(
+            String queue, PartitionId partition, QueuePartitionAdminOperation command) {
         calls.add(command + " " + partition.partition());
         return CompletableFuture.completedFuture(QueueAdminResult.of(status));
     }
@@ -71,7 +73,7 @@ public final class ScriptedQueues implements QueueOperations {
         return setting.read(settings.getOrDefault(setting, setting.defaultText().orElseThrow()));
     }
 
-    private final class Worker implements QueueWorker {
+    private final class Worker implements BrokerQueueWorkerSession {
         private final int number;
         private CompletableFuture<List<QueueAcquireResult>> waiting = new CompletableFuture<>();
 

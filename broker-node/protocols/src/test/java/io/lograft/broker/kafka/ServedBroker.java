@@ -24,9 +24,9 @@ import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.service.AccessChangeService;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.service.LocalReplicaDescriber;
@@ -35,10 +35,10 @@ import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.RecordDeletionService;
-import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicAdminService;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
@@ -152,8 +152,8 @@ public final class ServedBroker implements AutoCloseable {
                         broker.registry(), broker.coordinators(), coordinators, broker.loops(), () -> true),
                 TransactionSettings.DEFAULT);
         AtomicLong producerIds = new AtomicLong();
-        SettingSources settings =
-                new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
+        EffectiveSettingResolver settings =
+                new EffectiveSettingResolver(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
         GroupCoordinatorService groups = new GroupCoordinatorService(coordinators, offsetsTopic, barrier);
         TransactionCoordinatorService transactionCoordination = new TransactionCoordinatorService(
                 transactions,
@@ -192,11 +192,11 @@ public final class ServedBroker implements AutoCloseable {
                                 new DeadLetterTopicProvisioner(metadata::image, settings, topics), queues))
                 .addClusterAdmin(
                         new PartitionAdminService(state, metadata::submit),
-                        new QuorumReader(
+                        new QuorumDescriber(
                                 new LoneVoter(),
                                 leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                         new FuzzedDirectories())
-                .addSecurity(new AccessChangeService(metadata::submit));
+                .addSecurity(new UserAclQuotaChangeService(metadata::submit));
         return new KafkaRequestDispatcher(
                 handlers,
                 new KafkaChannelInitializer(

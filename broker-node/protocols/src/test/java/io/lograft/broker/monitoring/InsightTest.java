@@ -7,7 +7,7 @@ import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOffsetsSummary;
-import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
@@ -139,7 +139,7 @@ class InsightTest {
 
     @Test
     void aTopicsRetentionIsTracedToTheKeyThatSetsIt() {
-        SettingSources sources = new SettingSources(
+        EffectiveSettingResolver sources = new EffectiveSettingResolver(
                 new BrokerId(1),
                 Map.of(
                         "log.retention.ms",
@@ -157,20 +157,21 @@ class InsightTest {
     void lagLeavesDeletedRecordsOutAndTakesAnyName() {
         GroupOffsetsSummary group = new GroupOffsetsSummary(
                 "a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)), Set.of(), List.of());
-        GroupLags.Leaders leaders = new GroupLags.Leaders() {
+        GroupLagCalculator.Leaders leaders = new GroupLagCalculator.Leaders() {
             @Override
-            public Map<PartitionId, GroupLags.Ends> ends(Set<PartitionId> partitions) {
-                return Map.of(ORDERS, new GroupLags.Ends(100, 125));
+            public Map<PartitionId, GroupLagCalculator.Ends> ends(Set<PartitionId> partitions) {
+                return Map.of(ORDERS, new GroupLagCalculator.Ends(100, 125));
             }
 
             @Override
-            public Map<GroupLags.OffsetInPartition, GroupLags.Unread> unread(Set<GroupLags.OffsetInPartition> spots) {
-                return Map.of(spots.iterator().next(), new GroupLags.Unread(70, 1_500));
+            public Map<GroupLagCalculator.OffsetInPartition, GroupLagCalculator.Unread> unread(
+                    Set<GroupLagCalculator.OffsetInPartition> spots) {
+                return Map.of(spots.iterator().next(), new GroupLagCalculator.Unread(70, 1_500));
             }
         };
 
         String labels = "{group=\"a\\\"\\\\\\n\",topic=\"orders\"}";
-        assertThat(GroupLags.metrics(List.of(group), image, leaders).lines())
+        assertThat(GroupLagCalculator.metrics(List.of(group), image, leaders).lines())
                 .contains(
                         "lograft_group_lag_records" + labels + " 30",
                         "lograft_group_total_lag_records" + labels + " 55",

@@ -2,7 +2,7 @@ package io.lograft.broker.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class RestErrorExceptionTest {
     @Test
     void advisesToRepeatTheRequestOfAStoppedProducer() {
-        Failure stop = NamedProducerFailures.explain(new Failure(ErrorCode.BUSY, "full"), "orders-0", 7);
+        Failure stop = NamedProducerFailureTracker.explain(new Failure(ErrorCode.BUSY, "full"), "orders-0", 7);
         String facts = "full; all records of orders-0 from sequence 7 on have failed: ";
 
         assertThat(stop.message()).isEqualTo(facts + "send them again with another producer or stream");

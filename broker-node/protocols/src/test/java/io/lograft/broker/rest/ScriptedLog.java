@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.transport.GrpcUnaryResponder;
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.FetchOneRequest;
@@ -54,8 +54,8 @@ final class ScriptedLog extends LogServiceGrpc.LogServiceImplBase {
         String key = request.getRecord().getKey().toStringUtf8().replace("\"", "");
         if (key.matches("[A-Z]+_[A-Z_]+")) {
             response.addResultsBuilder()
-                    .setFailure(ErrorCodes.failure(
-                            NamedProducerFailures.explain(new Failure(ErrorCode.valueOf(key), "planted"), "t-0", 1)));
+                    .setFailure(ErrorCodes.failure(NamedProducerFailureTracker.explain(
+                            new Failure(ErrorCode.valueOf(key), "planted"), "t-0", 1)));
             return;
         }
         response.addResultsBuilder().setOffset(records.size()).setDuplicate(key.equals("again"));

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An object store or metadata operation that {@link RemoteLog}, the state machine of a partition's remote storage, asks
- * its caller to perform. One operation is in flight at a time, and its result goes back to the state machine as one
- * event.
+ * An object store or metadata operation that {@link RemoteLogStateMachine}, the state machine of a partition's remote
+ * storage, asks its caller to perform. One operation is in flight at a time, and its result goes back to the state
+ * machine as one event.
  */
 public sealed interface RemoteLogEffect {
     /** Returns true if this effect only reads the manifest or its pages. */

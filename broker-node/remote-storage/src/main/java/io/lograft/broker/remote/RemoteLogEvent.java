@@ -1,6 +1,6 @@
 package io.lograft.broker.remote;
 
-import io.lograft.broker.log.retention.LeaderLogSnapshot;
+import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.MetadataRecord;
@@ -8,8 +8,8 @@ import io.lograft.model.EpochStart;
 import java.util.List;
 
 /**
- * An input to the tiered storage state machine {@link RemoteLog}. Every event except {@link Tick} reports the result of
- * the operation that the state machine requested last.
+ * An input to the tiered storage state machine {@link RemoteLogStateMachine}. Every event except {@link Tick} reports
+ * the result of the operation that the state machine requested last.
  */
 public sealed interface RemoteLogEvent {
     /**
@@ -18,7 +18,7 @@ public sealed interface RemoteLogEvent {
      * @param isTailPending its topic is sealed, and the quorum waits for its {@link RemoteLogEffect.ConfirmTail}
      */
     record Tick(
-            LeaderLogSnapshot log,
+            LogSnapshotForUpload log,
             MetadataRecord.RemoteLogRecord pointer,
             RemoteManifest.Topic topic,
             long wallMs,

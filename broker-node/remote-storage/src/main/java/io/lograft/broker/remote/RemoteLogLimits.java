@@ -1,7 +1,8 @@
 package io.lograft.broker.remote;
 
 /**
- * The size and time limits with which a {@link RemoteLog} uploads and deletes a partition's objects in remote storage.
+ * The size and time limits with which a {@link RemoteLogStateMachine} uploads and deletes a partition's objects in
+ * remote storage.
  *
  * @param objectBytes the target object size: an upload begins once this many bytes wait, and ends with the batch that
  *     reaches this size

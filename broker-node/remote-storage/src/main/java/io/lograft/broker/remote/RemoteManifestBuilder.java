@@ -1,7 +1,7 @@
 package io.lograft.broker.remote;
 
 import io.lograft.broker.invariant.Check;
-import io.lograft.broker.log.retention.LeaderLogSnapshot;
+import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.MetadataRecord;
@@ -62,12 +62,12 @@ final class RemoteManifestBuilder {
      * Returns true if compaction may have removed a tombstone at or above the offset, while the manifest's objects
      * still hold a value for the tombstone's key.
      */
-    boolean mayMissTombstone(long offset, LeaderLogSnapshot log) {
+    boolean mayMissTombstone(long offset, LogSnapshotForUpload log) {
         return isBackup && log.compaction().tombstonesGoneBelow() > Math.max(offset, tombstonesNeededFrom);
     }
 
     /** The next records come from this log, which may be less compacted than that of an earlier leader. */
-    void continueFrom(LeaderLogSnapshot log) {
+    void continueFrom(LogSnapshotForUpload log) {
         tombstonesNeededFrom = Math.min(tombstonesNeededFrom, log.tombstonesAppliedBelow());
     }
 

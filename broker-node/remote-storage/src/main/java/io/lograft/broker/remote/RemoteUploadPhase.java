@@ -4,8 +4,8 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.Optional;
 
 /**
- * The phase of a partition's upload to remote storage, in {@link RemoteLog}. An upload builds objects, stores a new
- * manifest that lists them, and commits a pointer to that manifest to the cluster metadata.
+ * The phase of a partition's upload to remote storage, in {@link RemoteLogStateMachine}. An upload builds objects,
+ * stores a new manifest that lists them, and commits a pointer to that manifest to the cluster metadata.
  *
  * <pre>
  * Idle ──▶ Building ──▶ Storing ──▶ Committing ──the metadata show the pointer──▶ Idle

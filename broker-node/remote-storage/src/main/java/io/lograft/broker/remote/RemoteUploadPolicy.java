@@ -1,9 +1,9 @@
 package io.lograft.broker.remote;
 
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.log.retention.LeaderLogSnapshot;
-import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.retention.RetentionPolicy;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.RemoteExtent;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * rewrite all remote objects, and how far retention advances the remote start offset.
  */
 record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
-    private LeaderLogSnapshot log() {
+    private LogSnapshotForUpload log() {
         return tick.log();
     }
 
@@ -107,17 +107,17 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
         return retainedFrom(entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), Long.MAX_VALUE);
     }
 
-    private List<RetainedSegment> allAsOne() {
+    private List<SegmentRetentionInfo> allAsOne() {
         RemoteExtent all = extent();
         return all.hasRecords()
-                ? List.of(new RetainedSegment(
+                ? List.of(new SegmentRetentionInfo(
                         all.startOffset(), all.endOffset(), all.sizeBytes(), all.maxTimestampMs(), all.uploadedMs()))
                 : List.of();
     }
 
-    private static List<RetainedSegment> objects(List<RemoteObject> entries) {
+    private static List<SegmentRetentionInfo> objects(List<RemoteObject> entries) {
         return entries.stream()
-                .map(entry -> new RetainedSegment(
+                .map(entry -> new SegmentRetentionInfo(
                         entry.baseOffset(),
                         entry.nextOffset(),
                         entry.sizeBytes(),
@@ -138,7 +138,7 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
         return isBeyond ? OptionalLong.of(start) : OptionalLong.empty();
     }
 
-    private long retainedFrom(List<RetainedSegment> objects, long end, long heldFrom) {
+    private long retainedFrom(List<SegmentRetentionInfo> objects, long end, long heldFrom) {
         if (!log().cleanup().deletes()) {
             return 0;
         }
@@ -151,19 +151,19 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
      * The objects, and then the local segments beyond them. The segment that the last object ends in counts no bytes.
      * So no byte counts twice, and nothing within {@code retention.bytes} is deleted.
      */
-    private List<RetainedSegment> wholeLog(List<RetainedSegment> objects, long end) {
-        List<RetainedSegment> whole = new ArrayList<>(objects);
-        for (RetainedSegment local : log().segments()) {
+    private List<SegmentRetentionInfo> wholeLog(List<SegmentRetentionInfo> objects, long end) {
+        List<SegmentRetentionInfo> whole = new ArrayList<>(objects);
+        for (SegmentRetentionInfo local : log().segments()) {
             if (local.baseOffset() >= end || (local.nextOffset() > end && whole.isEmpty())) {
                 whole.add(local);
             } else if (local.nextOffset() > end) {
-                whole.add(
-                        new RetainedSegment(end, local.nextOffset(), 0, local.maxTimestampMs(), local.lastAppendMs()));
+                whole.add(new SegmentRetentionInfo(
+                        end, local.nextOffset(), 0, local.maxTimestampMs(), local.lastAppendMs()));
             }
         }
         // The policy spares the last segment, as the one that is written to.
         if (log().segments().getLast().nextOffset() <= end) {
-            whole.add(new RetainedSegment(end, end, 0, -1, tick.wallMs()));
+            whole.add(new SegmentRetentionInfo(end, end, 0, -1, tick.wallMs()));
         }
         return whole;
     }

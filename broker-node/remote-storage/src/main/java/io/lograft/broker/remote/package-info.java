@@ -1,6 +1,7 @@
 /**
- * Decides what a partition's leader does in remote storage: {@link io.lograft.broker.remote.RemoteLog} takes events and
- * returns effects, which {@code remote.runtime} carries out. {@code docs/internals/tiering.md} explains the protocol.
+ * Decides what a partition's leader does in remote storage: {@link io.lograft.broker.remote.RemoteLogStateMachine}
+ * takes events and returns effects, which {@code remote.runtime} carries out. {@code docs/internals/tiering.md}
+ * explains the protocol.
  *
  * <p>Threading: each object belongs to the loop of its shell.
  *

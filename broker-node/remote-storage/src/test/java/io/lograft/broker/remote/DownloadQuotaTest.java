@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.format.RemoteObjectIndex.Chunk;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.FetchBufferPool;
+import io.lograft.broker.service.read.PartitionFetchCursor;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,11 +31,11 @@ final class DownloadQuotaTest {
     @Test
     void allReadersShareTheRate() {
         long second = chunks.get(1).baseOffset();
-        ReadCursor early = broker.open(chunks.get(2).baseOffset());
+        PartitionFetchCursor early = broker.open(chunks.get(2).baseOffset());
         early.poll();
-        early.read(300, Integer.MAX_VALUE, ReadBuffers.unpooled().loan());
+        early.read(300, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan());
         broker.settle();
-        ReadCursor late = broker.open(0);
+        PartitionFetchCursor late = broker.open(0);
         assertThat(broker.drain(late)).isEmpty();
 
         broker.pass(msOf(chunks.get(2)) - 500);
@@ -48,7 +48,7 @@ final class DownloadQuotaTest {
 
     @Test
     void aThrottledReaderGetsEveryRecordAndNoError() {
-        ReadCursor cursor = broker.open(0);
+        PartitionFetchCursor cursor = broker.open(0);
         List<Long> read = broker.drain(cursor);
         assertThat(read).isEqualTo(range(0, chunks.get(1).baseOffset()));
 

@@ -11,7 +11,7 @@ import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
@@ -43,7 +43,7 @@ final class RemoteReadTest {
         broker.store.objects.remove(missing.key());
 
         Map.of(0L, damaged, missing.baseOffset(), missing.key()).forEach((offset, key) -> {
-            ReadCursor cursor = broker.open(offset);
+            PartitionFetchCursor cursor = broker.open(offset);
             assertThat(broker.drain(cursor)).isEmpty();
             assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
             assertThat(cursor.isAtLostObject()).isTrue();
@@ -79,7 +79,7 @@ final class RemoteReadTest {
         String key = broker.pointer().manifestKey();
         byte[] manifest = broker.store.objects.remove(key);
 
-        ReadCursor cursor = broker.open(0);
+        PartitionFetchCursor cursor = broker.open(0);
         assertThat(broker.drain(cursor)).isEmpty();
         assertThat(cursor.refusal().orElseThrow().message()).contains(key);
 
@@ -92,7 +92,7 @@ final class RemoteReadTest {
     void aReaderOfExpiredRecordsIsOutOfRangeThoughTheyAreCachedAndCannotBeDeleted() {
         upload(60);
         assertThat(broker.readFrom(0)).hasSize(60);
-        ReadCursor cursor = broker.open(5);
+        PartitionFetchCursor cursor = broker.open(5);
         broker.store.refuses = call -> call.startsWith("delete");
 
         broker.deleteRecords(40);
@@ -129,7 +129,7 @@ final class RemoteReadTest {
     void aReaderWhoseObjectExpiresDuringItsDownloadIsOutOfRange() {
         upload(60);
         broker.isStalling = true;
-        ReadCursor cursor = broker.open(0);
+        PartitionFetchCursor cursor = broker.open(0);
         broker.drain(cursor);
         broker.isStalling = false;
         broker.deleteRecords(40);

@@ -12,8 +12,8 @@ import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
-import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
@@ -31,34 +31,34 @@ import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskBudget;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.RemoteLogSpec;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.TopicWriteBan;
+import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
@@ -141,11 +141,11 @@ public final class TieredBroker implements Clock {
     public long clockAheadMs;
 
     private final EventLoop loop = EventLoop.withoutThread("all", this, () -> hasWork(true));
-    private final PartitionRegistry registry = new PartitionRegistry();
+    private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private final RemoteLogScheduler logs;
     private final RemoteLogReader reads;
     private final LeaderOffsetLookup offsets;
-    private final PartitionReader reader;
+    private final PartitionFetchCursorFactory reader;
 
     /** Also the size of a segment. */
     private final int objectBytes;
@@ -187,13 +187,13 @@ public final class TieredBroker implements Clock {
                 ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
         offsets = new LeaderOffsetLookup(registry, leaderLookup, barrier, partition -> loop, reads.times());
-        reader = new PartitionReader(
+        reader = new PartitionFetchCursorFactory(
                 registry,
                 leaderLookup,
                 new FetchOffsetValidator(leaderLookup, barrier),
                 offsets,
                 reads,
-                ReadBuffers.unpooled());
+                FetchBufferPool.unpooled());
         openDisk();
         apply(List.of(
                 new MetadataRecord.ClusterRecord("cluster", MetadataVersion.LATEST),
@@ -240,11 +240,12 @@ public final class TieredBroker implements Clock {
                     registry,
                     new ReplicaDependencies(
                             new ReplicationServer(() -> "cluster", registry),
-                            new LeaderConnections(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
+                            new FollowerToLeaderStreams(
+                                    loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                             UnansweredProposals.noneFails(),
                             loop,
                             new CollectedFailures(fails),
-                            new DiskBudget(),
+                            new DiskSpaceBudget(),
                             BrokerMetrics.NONE));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -418,27 +419,27 @@ public final class TieredBroker implements Clock {
     public void apply(List<MetadataRecord> records) {
         image = image.apply(image.index() + 1, records);
         image.hostedTopic(ORDERS.topic()).ifPresent(topic -> {
-            ReplicaSpec spec = new ReplicaSpec(
+            DesiredReplicaState spec = new DesiredReplicaState(
                     ORDERS,
                     new TopicPartition("orders", 0),
                     LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(cleanup),
                     ProduceRules.of(1 << 20)
                             .withWriteBan(image.mirrors()
                                     .readOnlyLink(topic.id())
-                                    .map(link -> new TopicWriteBan("mirrored", true))),
-                    new PartitionConfiguration(
+                                    .map(link -> new TopicReadOnlyReason("mirrored", true))),
+                    new PartitionLeaderAndIsr(
                             SELF.id(),
                             SELF.epoch(),
                             Optional.of(SELF.id()),
                             leaderEpoch(),
                             leaderEpoch(),
-                            List.of(new PartitionConfiguration.Member(SELF.id(), SELF.epoch(), true, false, true)),
+                            List.of(new PartitionLeaderAndIsr.Member(SELF.id(), SELF.epoch(), true, false, true)),
                             1,
                             FlushMode.COMMIT,
                             -1),
-                    ReplicaSpec.Joining.NONE,
+                    DesiredReplicaState.Joining.NONE,
                     false,
-                    RemoteLogSpec.of(TierConfig.of(topic.configs()), pointer()),
+                    RemoteLogConfigAndRange.of(TierConfig.of(topic.configs()), pointer()),
                     topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });
@@ -446,7 +447,7 @@ public final class TieredBroker implements Clock {
 
     // ---- clients
 
-    public PartitionRuntime replica() {
+    public ReplicaRuntime replica() {
         return registry.find(ORDERS).orElseThrow();
     }
 
@@ -454,7 +455,7 @@ public final class TieredBroker implements Clock {
         return replica().log();
     }
 
-    public PartitionReader reader() {
+    public PartitionFetchCursorFactory reader() {
         return reader;
     }
 
@@ -466,7 +467,7 @@ public final class TieredBroker implements Clock {
         return loop;
     }
 
-    public PartitionRegistry registry() {
+    public LocalReplicaRegistry registry() {
         return registry;
     }
 
@@ -523,9 +524,9 @@ public final class TieredBroker implements Clock {
         };
         CompactionPolicy.Plan plan =
                 log.compactionPlan(log.logEndOffset(), wallMs()).orElseThrow();
-        log.compacted(
-                log.beginCompaction(plan, wallMs(), new Compaction.Context(1 << 16, 4096, host, new KeyHasher(1, 2)))
-                        .run());
+        log.compacted(log.beginCompaction(
+                        plan, wallMs(), new Compaction.Context(1 << 16, 4096, host, new CompactionKeyHasher(1, 2)))
+                .run());
     }
 
     public ReplicaEffect.CompleteDeletion deleteRecords(long beforeOffset) {
@@ -543,22 +544,22 @@ public final class TieredBroker implements Clock {
         return ((OffsetLookupResult.Found) ask(position)).offset();
     }
 
-    public ReadCursor open(FetchStartPosition start) {
-        ReadCursor cursor = reader.open(ORDERS, start, loop, () -> {});
+    public PartitionFetchCursor open(FetchStartPosition start) {
+        PartitionFetchCursor cursor = reader.open(ORDERS, start, loop, () -> {});
         settle();
         return cursor;
     }
 
-    public ReadCursor open(long offset) {
+    public PartitionFetchCursor open(long offset) {
         return open(new FetchStartPosition(offset, -1, -1, FetchStartPosition.Style.STREAM, Isolation.COMMITTED));
     }
 
     /** The offsets of the records that a cursor yields until it has to wait, without aborted ones and markers. */
-    public List<Long> drain(ReadCursor cursor) {
+    public List<Long> drain(PartitionFetchCursor cursor) {
         List<Long> read = new ArrayList<>();
         while (cursor.poll()) {
-            ReadCursor.Batches batches =
-                    cursor.read(300, Integer.MAX_VALUE, ReadBuffers.unpooled().loan());
+            PartitionFetchCursor.Batches batches = cursor.read(
+                    300, Integer.MAX_VALUE, FetchBufferPool.unpooled().loan());
             for (ByteBuffer slice : batches.aborted().emptiedIn(batches.slices())) {
                 for (BatchReader each = BatchReader.over(slice); each.advance(); ) {
                     if (each.batch().recordCount() > 0 && !each.batch().header().isControl()) {

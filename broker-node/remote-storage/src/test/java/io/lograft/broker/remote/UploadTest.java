@@ -9,7 +9,7 @@ import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchOptions;
@@ -158,7 +158,7 @@ final class UploadTest {
     void aStalledStoreDelaysNeitherWritesNorLocalReadsAndLosesNothing() {
         upload(30);
         broker.isStalling = true;
-        ReadCursor old = broker.open(0);
+        PartitionFetchCursor old = broker.open(0);
         assertThat(broker.drain(old)).isEmpty();
         broker.write(50);
         broker.pass(600_000);

@@ -8,7 +8,7 @@ import io.lograft.broker.cluster.session.BrokerSessionEvent;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
-import io.lograft.broker.transport.Dialer;
+import io.lograft.broker.transport.BrokerChannelFactory;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.HandOverRequest;
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * the I/O for the state machine {@link BrokerSessionCore}. Methods may be called by any thread. State is owned by:
  * metadata loop.
  */
-public final class BrokerSession implements ControllerLink, AutoCloseable {
+public final class BrokerSession implements LogDirectoryControllerLink, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
 
     private final BrokerSessionConfig config;
@@ -75,7 +75,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     public BrokerSession(
             BrokerSessionConfig config,
             EventLoop loop,
-            Dialer dialer,
+            BrokerChannelFactory dialer,
             BrokerSessionListener listener,
             StateMachineInterceptor<BrokerSessionEvent, BrokerSessionEffect> interceptor) {
         this.config = config;
@@ -185,7 +185,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     }
 
     /** Adds a listener, which receives the current image, if any, and every later one. */
-    public void addListener(ImageListener imageListener) {
+    public void addListener(MetadataImageListener imageListener) {
         loop.execute(() -> imageTracker.addListener(imageListener));
     }
 

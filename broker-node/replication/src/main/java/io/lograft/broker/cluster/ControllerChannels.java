@@ -1,7 +1,7 @@
 package io.lograft.broker.cluster;
 
 import io.grpc.ManagedChannel;
-import io.lograft.broker.transport.Dialer;
+import io.lograft.broker.transport.BrokerChannelFactory;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
  * <p>Owned by: metadata loop.
  */
 final class ControllerChannels implements AutoCloseable {
-    private final Dialer dialer;
+    private final BrokerChannelFactory dialer;
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
 
-    ControllerChannels(Dialer dialer) {
+    ControllerChannels(BrokerChannelFactory dialer) {
         this.dialer = dialer;
     }
 

@@ -158,28 +158,28 @@ final class ControllerFinder {
                             });
         }
 
-        private void onResponse(ControllerEndpoint asked, FindControllerResponse response) {
+        private void onResponse(ControllerEndpoint requested, FindControllerResponse response) {
             try {
-                evaluate(asked, response);
+                evaluate(requested, response);
             } catch (IllegalArgumentException malformed) {
-                LOG.warn("{} sent an invalid response: {}", asked, malformed.getMessage());
+                LOG.warn("{} sent an invalid response: {}", requested, malformed.getMessage());
             }
             queryEnded();
         }
 
-        private void evaluate(ControllerEndpoint asked, FindControllerResponse response) {
+        private void evaluate(ControllerEndpoint requested, FindControllerResponse response) {
             // Brokers of older versions do not send their id.
             ControllerEndpoint place = response.hasBrokerId()
-                    ? new ControllerEndpoint(new BrokerId(response.getBrokerId()), asked.host(), asked.port())
-                    : asked;
+                    ? new ControllerEndpoint(new BrokerId(response.getBrokerId()), requested.host(), requested.port())
+                    : requested;
             boolean isController = response.getControllerId() == place.broker().value();
             boolean isOther = !clusterId.isEmpty()
                     && !response.getClusterId().isEmpty()
                     && !response.getClusterId().equals(clusterId);
-            if (isOther || (!isController && !place.equals(asked))) {
+            if (isOther || (!isController && !place.equals(requested))) {
                 // The name may have had an outdated IP address, and the broker that it stands for may be the
                 // controller.
-                channels.reconnect(asked);
+                channels.reconnect(requested);
             }
             if (isOther) {
                 LOG.warn(

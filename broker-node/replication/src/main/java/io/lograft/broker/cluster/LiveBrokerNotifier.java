@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * Notifies a listener whenever the set of other live brokers changes. The set is empty while this broker is not live
  * itself. Owned by: metadata loop.
  */
-public final class LiveBrokerNotifier implements ImageListener {
+public final class LiveBrokerNotifier implements MetadataImageListener {
     private final BrokerId self;
     private final Consumer<Set<BrokerId>> listener;
     private Set<BrokerId> lastNotified = Set.of();

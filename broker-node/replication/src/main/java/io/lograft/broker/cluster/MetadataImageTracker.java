@@ -34,7 +34,7 @@ final class MetadataImageTracker {
 
     private record Waiter(long index, Runnable task) {}
 
-    private final List<ImageListener> listeners = new ArrayList<>();
+    private final List<MetadataImageListener> listeners = new ArrayList<>();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
     private final List<MetadataRecord> parts = new ArrayList<>();
     private volatile ClusterImage image = ClusterImage.empty();
@@ -45,7 +45,7 @@ final class MetadataImageTracker {
     }
 
     /** Adds a listener, and calls it at once with the current image, if there is one. */
-    void addListener(ImageListener listener) {
+    void addListener(MetadataImageListener listener) {
         listeners.add(listener);
         if (image.index() > 0) {
             listener.imageChanged(ClusterImage.empty(), image, Optional.empty());
@@ -129,7 +129,7 @@ final class MetadataImageTracker {
     private void publish(ClusterImage next, Optional<List<MetadataRecord>> records) {
         ClusterImage before = image;
         image = next;
-        for (ImageListener listener : listeners) {
+        for (MetadataImageListener listener : listeners) {
             listener.imageChanged(before, next, records);
         }
         while (!waiters.isEmpty() && waiters.peek().index() <= next.index()) {

@@ -1,6 +1,6 @@
 package io.lograft.broker.cluster;
 
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -13,7 +13,7 @@ import java.util.Map;
 public interface ReplicaAssignmentListener {
 
     /** Starts or reconfigures a replica in its assigned log directory. Chooses a directory if none is assigned. */
-    void configure(ReplicaSpec spec, DirectoryId directory);
+    void configure(DesiredReplicaState spec, DirectoryId directory);
 
     /** Removes a replica that is no longer assigned to this broker. */
     void remove(PartitionId partition, TopicPartition name);

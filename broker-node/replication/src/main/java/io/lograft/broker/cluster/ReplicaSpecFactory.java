@@ -4,12 +4,12 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.replica.PartitionConfiguration;
-import io.lograft.broker.replica.PartitionConfiguration.Member;
-import io.lograft.broker.replica.runtime.RemoteLogSpec;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.TopicWriteBan;
+import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.DynamicSettings;
@@ -18,7 +18,7 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -38,12 +38,12 @@ final class ReplicaSpecFactory {
     private ReplicaSpecFactory() {}
 
     /** Builds the specification of this broker's replica of a partition. */
-    static ReplicaSpec spec(
+    static DesiredReplicaState spec(
             ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId self, ReplicaDefaults defaults) {
         List<Member> members = partition.replicas().stream()
                 .map(replica -> member(image, partition, replica, topic.effectiveMinIsr(partition)))
                 .toList();
-        PartitionConfiguration configuration = new PartitionConfiguration(
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 self,
                 defaults.brokerEpoch(),
                 partition.hasLeader() ? Optional.of(new BrokerId(partition.leader())) : Optional.empty(),
@@ -68,7 +68,7 @@ final class ReplicaSpecFactory {
         ProduceRules rules = defaults.produce()
                 .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
                 .withWriteBan(ban(topic, link));
-        return new ReplicaSpec(
+        return new DesiredReplicaState(
                 new PartitionId(topic.id(), partition.partition()),
                 new TopicPartition(topic.name(), partition.partition()),
                 log,
@@ -76,32 +76,32 @@ final class ReplicaSpecFactory {
                 configuration,
                 joining(partition),
                 topic.internal(),
-                RemoteLogSpec.of(
+                RemoteLogConfigAndRange.of(
                         defaults.tier().with(settings),
                         image.remote().log(new PartitionId(topic.id(), partition.partition()))),
                 topic.growth().gapsOf(partition.partition()));
     }
 
-    private static Optional<TopicWriteBan> ban(TopicImage topic, Optional<TopicLink> link) {
+    private static Optional<TopicReadOnlyReason> ban(TopicImage topic, Optional<TopicLink> link) {
         if (link.isPresent()) {
-            return Optional.of(new TopicWriteBan(link.get().refusalToWrite(topic.name()), true));
+            return Optional.of(new TopicReadOnlyReason(link.get().refusalToWrite(topic.name()), true));
         }
         return TopicSettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false)
-                ? Optional.of(new TopicWriteBan("topic " + topic.name() + " has read.only=true", false))
+                ? Optional.of(new TopicReadOnlyReason("topic " + topic.name() + " has read.only=true", false))
                 : Optional.empty();
     }
 
     /** Returns the replicas that a throttled reassignment adds and that are not yet in the ISR. */
-    static ReplicaSpec.Joining joining(PartitionImage partition) {
+    static DesiredReplicaState.Joining joining(PartitionImage partition) {
         return partition
                 .reassignment()
                 .filter(change -> change.throttleBytesPerSecond() > 0)
-                .map(change -> new ReplicaSpec.Joining(
+                .map(change -> new DesiredReplicaState.Joining(
                         change.added().stream()
                                 .filter(broker -> !partition.isr().contains(broker))
                                 .collect(Collectors.toSet()),
                         change.throttleBytesPerSecond()))
-                .orElse(ReplicaSpec.Joining.NONE);
+                .orElse(DesiredReplicaState.Joining.NONE);
     }
 
     private static Member member(ClusterImage image, PartitionImage partition, ReplicaAssignment replica, int minimum) {
@@ -128,7 +128,7 @@ final class ReplicaSpecFactory {
                 broker.tail(),
                 broker.producerExpiry(),
                 broker.producerBudget(),
-                RecordSettingTable.TIMESTAMP_TYPE
+                ProducedRecordSettingTable.TIMESTAMP_TYPE
                         .ofTopic(topic)
                         .map(LogConfig.Timestamps::of)
                         .orElse(broker.timestamps()),

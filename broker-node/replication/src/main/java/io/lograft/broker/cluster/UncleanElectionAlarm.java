@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Logs a warning for each unclean leader election of a partition with a replica on this broker. The elected broker also
  * increments a metric. Owned by: metadata loop.
  */
-public final class UncleanElectionAlarm implements ImageListener {
+public final class UncleanElectionAlarm implements MetadataImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(UncleanElectionAlarm.class);
 
     private final BrokerId self;

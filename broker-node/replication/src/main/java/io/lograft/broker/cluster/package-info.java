@@ -1,6 +1,6 @@
 /**
  * The broker's side of its session with the controller. {@link io.lograft.broker.cluster.BrokerSession} maintains the
- * stream and receives the metadata image. {@link io.lograft.broker.cluster.ReplicaMetadataPublisher} applies the image
+ * stream and receives the metadata image. {@link io.lograft.broker.cluster.ReplicaMetadataApplier} applies the image
  * to the local replicas, and {@link io.lograft.broker.cluster.IsrProposalSender} sends their proposals to the
  * controller.
  *

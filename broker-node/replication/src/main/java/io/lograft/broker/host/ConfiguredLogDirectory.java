@@ -1,6 +1,6 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.metadata.command.DirectoryId;
 import java.io.IOException;
@@ -13,7 +13,7 @@ public interface ConfiguredLogDirectory {
     FileStore open() throws IOException;
 
     /** Times the operations of the store that {@link #open} has returned. */
-    DiskTimer timer();
+    DiskOperationTimer timer();
 
     /** Returns an id that changes with each reboot, or an empty string if the platform has none. */
     String bootId() throws IOException;

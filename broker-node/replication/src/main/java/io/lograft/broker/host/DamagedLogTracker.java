@@ -3,8 +3,8 @@ package io.lograft.broker.host;
 import io.lograft.broker.log.DamagedLogStore;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -70,13 +70,13 @@ final class DamagedLogTracker {
      * Preserves a partition's damaged logs after an unclean election, because the new leader may lack their records.
      * Any thread.
      */
-    void keepAfterUncleanElection(ReplicaSpec spec) {
+    void keepAfterUncleanElection(DesiredReplicaState spec) {
         if (partitions.contains(spec.id())) {
             storage.execute(() -> keepNow(spec));
         }
     }
 
-    private void keepNow(ReplicaSpec spec) {
+    private void keepNow(DesiredReplicaState spec) {
         try {
             for (String kept : directory.keepDamaged(
                     spec.name(), spec.id().topic(), spec.configuration().lastUncleanEpoch())) {

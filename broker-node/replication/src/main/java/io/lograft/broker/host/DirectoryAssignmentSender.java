@@ -1,6 +1,6 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
@@ -25,11 +25,11 @@ final class DirectoryAssignmentSender {
     /** How long a request with an unknown outcome stays pending. This is many times its timeout. */
     static final long UNKNOWN_OUTCOME_EXPIRY_MS = 300_000;
 
-    private final ControllerLink controller;
+    private final LogDirectoryControllerLink controller;
     private final EventLoop loop;
     private final Map<PartitionId, List<DirectoryId>> open = new HashMap<>();
 
-    DirectoryAssignmentSender(ControllerLink controller, EventLoop loop) {
+    DirectoryAssignmentSender(LogDirectoryControllerLink controller, EventLoop loop) {
         this.controller = controller;
         this.loop = loop;
     }

@@ -1,7 +1,7 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.service.LogDirectoryOperations;
-import io.lograft.broker.service.LogDirectoryOperations.MoveState;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
+import io.lograft.broker.service.LogDirectoryAdminOperations.MoveState;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.TopicPartition;
 import java.util.Optional;
@@ -44,8 +44,8 @@ final class DirectoryMoveProgress {
         return partition;
     }
 
-    LogDirectoryOperations.Move snapshot() {
-        return new LogDirectoryOperations.Move(
+    LogDirectoryAdminOperations.Move snapshot() {
+        return new LogDirectoryAdminOperations.Move(
                 partition, from, to, state, copiedBytes, totalBytes, Optional.ofNullable(failure));
     }
 }

@@ -1,10 +1,10 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.ReplicaDirectoryMove.Move;
 import io.lograft.broker.host.life.ReplicaLifecycle;
-import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
@@ -42,7 +42,7 @@ public final class DirectoryMoveScheduler implements AutoCloseable {
 
     /** Creates an idle scheduler. */
     public DirectoryMoveScheduler(
-            ControllerLink controller,
+            LogDirectoryControllerLink controller,
             EventLoop loop,
             LogDirectoryRegistry hosts,
             HostedReplicas replicas,
@@ -55,7 +55,7 @@ public final class DirectoryMoveScheduler implements AutoCloseable {
     }
 
     /** Returns the pending and recently finished moves. Any thread. */
-    public List<LogDirectoryOperations.Move> list() {
+    public List<LogDirectoryAdminOperations.Move> list() {
         return view.stream().map(DirectoryMoveProgress::snapshot).toList();
     }
 

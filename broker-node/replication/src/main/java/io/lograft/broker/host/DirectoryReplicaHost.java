@@ -14,15 +14,15 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.replica.PartitionReplica;
-import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.broker.replica.ReadOnlyReplicaLog;
 import io.lograft.broker.replica.ReplicaSettings;
-import io.lograft.broker.replica.runtime.JournalDriver;
-import io.lograft.broker.replica.runtime.PartitionLogPort;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.JournalFlushBatcher;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.PartitionLoopContext;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaLogAdapter;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionSchedule;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.model.PartitionId;
@@ -70,15 +70,15 @@ public final class DirectoryReplicaHost {
             ReplicaSettings replica,
             int recoveryThreads,
             RetentionSchedule retention,
-            JournalDriver.Settings journal) {}
+            JournalFlushBatcher.Settings journal) {}
 
     /** Joins a pure replica to its log; the simulator puts its {@link StateMachineInterceptor} between them. */
     @FunctionalInterface
     public interface CoreFactory {
-        CoreFactory PLAIN = (log, replica) -> new PartitionRuntime.Core(
-                replica.apply(new PartitionLogPort(log)), log, StateMachineInterceptor.none());
+        CoreFactory PLAIN = (log, replica) ->
+                new ReplicaRuntime.Core(replica.apply(new ReplicaLogAdapter(log)), log, StateMachineInterceptor.none());
 
-        PartitionRuntime.Core of(PartitionLog log, Function<ReplicaLog, PartitionReplica> replica);
+        ReplicaRuntime.Core of(PartitionLog log, Function<ReadOnlyReplicaLog, PartitionReplica> replica);
     }
 
     /** The directory has failed or is stopping, and is not written to any more. */
@@ -97,7 +97,7 @@ public final class DirectoryReplicaHost {
 
     private final LogDirectory directory;
     private final Setup setup;
-    private final PartitionRegistry registry;
+    private final LocalReplicaRegistry registry;
     private final ReplicaDependencies dependencies;
     private final Clock clock;
     private final Executor storage;
@@ -108,15 +108,15 @@ public final class DirectoryReplicaHost {
     private final DamagedLogTracker setAsideLogs;
     private final ReplicaCheckpointWriter checkpoints;
     private final ParallelLogCreator logCreator;
-    private final JournalDriver journal;
+    private final JournalFlushBatcher journal;
     /** Changed by the storage thread. */
-    private final Map<PartitionId, PartitionRuntime> running = new ConcurrentHashMap<>();
+    private final Map<PartitionId, ReplicaRuntime> running = new ConcurrentHashMap<>();
 
     // Owned by the storage thread.
     private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
     private final List<Runnable> awaitingRoom = new ArrayList<>();
     /** Replicas that have stopped for a move, until their logs are closed. */
-    private final List<PartitionRuntime> releasing = new ArrayList<>();
+    private final List<ReplicaRuntime> releasing = new ArrayList<>();
 
     /** The names under which moves have left complete copies here. */
     private final Map<PartitionId, TopicPartition> copyNames = new HashMap<>();
@@ -126,7 +126,7 @@ public final class DirectoryReplicaHost {
 
     /** Creates a host. No log is opened before {@link #recover}. */
     public DirectoryReplicaHost(
-            LogDirectory directory, Setup setup, PartitionRegistry registry, ReplicaDependencies dependencies) {
+            LogDirectory directory, Setup setup, LocalReplicaRegistry registry, ReplicaDependencies dependencies) {
         this.directory = directory;
         this.setup = setup;
         this.registry = registry;
@@ -139,12 +139,12 @@ public final class DirectoryReplicaHost {
         copies = new FutureReplicas(directory.store());
         setAsideLogs = new DamagedLogTracker(directory, this::unlessClosed, purger, dependencies);
         checkpoints = new ReplicaCheckpointWriter(directory, this::unlessClosed, dependencies, running);
-        journal = new JournalDriver(setup.settings().journal(), dependencies);
+        journal = new JournalFlushBatcher(setup.settings().journal(), dependencies);
         for (EventLoop loop : setup.loops().all()) {
             contexts.put(
                     loop,
                     new PartitionLoopContext(loop, setup.settings().retention(), checkpoints::recordSoon, journal));
-            TimeSlicedIteration<PartitionRuntime> ticks =
+            TimeSlicedIteration<ReplicaRuntime> ticks =
                     new TimeSlicedIteration<>(loop, running.values(), each -> tickLog(each, loop));
             loop.scheduleEvery(LOG_TICK_MS, ticks::begin);
         }
@@ -201,8 +201,8 @@ public final class DirectoryReplicaHost {
     // ---- one replica
 
     /** Executes {@link ReplicaLifecycleEffect.Open}. */
-    public CompletableFuture<PartitionRuntime> open(ReplicaSpec spec) {
-        CompletableFuture<PartitionRuntime> opened = new CompletableFuture<>();
+    public CompletableFuture<ReplicaRuntime> open(DesiredReplicaState spec) {
+        CompletableFuture<ReplicaRuntime> opened = new CompletableFuture<>();
         Consumer<PartitionLog> start = log -> start(spec, log, opened);
         storage.execute(() -> {
             try {
@@ -217,7 +217,7 @@ public final class DirectoryReplicaHost {
         return opened;
     }
 
-    private Optional<PartitionLog> existingLog(ReplicaSpec spec) throws IOException {
+    private Optional<PartitionLog> existingLog(DesiredReplicaState spec) throws IOException {
         requireOpen();
         TopicPartition name = spec.name();
         TopicId topic = spec.id().topic();
@@ -242,17 +242,17 @@ public final class DirectoryReplicaHost {
         return Optional.of(directory.openPartition(name, spec.log(), clock.wallMs()));
     }
 
-    private PartitionLog newLog(ReplicaSpec spec) throws IOException {
+    private PartitionLog newLog(DesiredReplicaState spec) throws IOException {
         requireOpen();
         return directory.createPartition(
                 spec.name(), spec.id().topic(), spec.configuration().flushMode(), spec.log());
     }
 
-    private void start(ReplicaSpec spec, PartitionLog log, CompletableFuture<PartitionRuntime> opened) {
+    private void start(DesiredReplicaState spec, PartitionLog log, CompletableFuture<ReplicaRuntime> opened) {
         try {
             long highWatermark = directory.checkpointedHighWatermark(spec.name());
             long firstNumber = registry.firstFollowNumber(spec.id());
-            PartitionRuntime runtime = new PartitionRuntime(
+            ReplicaRuntime runtime = new ReplicaRuntime(
                     spec,
                     setup.cores()
                             .of(
@@ -278,11 +278,11 @@ public final class DirectoryReplicaHost {
                 .thenCompose(Function.identity());
     }
 
-    private CompletableFuture<Void> discard(PartitionRuntime runtime) {
+    private CompletableFuture<Void> discard(ReplicaRuntime runtime) {
         return unregisterAndStop(runtime).thenRunAsync(runtime.log()::abandon, storage);
     }
 
-    private CompletableFuture<Void> unregisterAndStop(PartitionRuntime runtime) {
+    private CompletableFuture<Void> unregisterAndStop(ReplicaRuntime runtime) {
         running.remove(runtime.id());
         registry.remove(runtime);
         return runtime.stop();
@@ -344,7 +344,7 @@ public final class DirectoryReplicaHost {
         } else {
             // Frees the space of damaged logs whose replacements could otherwise never catch up with the leader.
             setAsideLogs.drop(
-                    id -> replica(id).filter(PartitionRuntime::isCopyingStalled).isPresent());
+                    id -> replica(id).filter(ReplicaRuntime::isCopyingStalled).isPresent());
         }
     }
 
@@ -364,11 +364,11 @@ public final class DirectoryReplicaHost {
     // ---- moves between directories
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
-    CompletableFuture<LogDirectory.Checkpoint> release(PartitionRuntime runtime) {
+    CompletableFuture<LogDirectory.Checkpoint> release(ReplicaRuntime runtime) {
         return closeReplica(runtime, () -> directory.checkpoint(Map.of()));
     }
 
-    private CompletableFuture<LogDirectory.Checkpoint> closeReplica(PartitionRuntime runtime, FileIoTask.Step then) {
+    private CompletableFuture<LogDirectory.Checkpoint> closeReplica(ReplicaRuntime runtime, FileIoTask.Step then) {
         return FileIoTask.supply(storage, () -> {
                     releasing.add(runtime);
                     return unregisterAndStop(runtime);
@@ -377,7 +377,7 @@ public final class DirectoryReplicaHost {
                 .thenCompose(stopped -> FileIoTask.supply(storage, () -> closeAndRecord(runtime, then)));
     }
 
-    private LogDirectory.Checkpoint closeAndRecord(PartitionRuntime stopped, FileIoTask.Step then) throws IOException {
+    private LogDirectory.Checkpoint closeAndRecord(ReplicaRuntime stopped, FileIoTask.Step then) throws IOException {
         requireOpen();
         releasing.remove(stopped);
         try {
@@ -435,15 +435,15 @@ public final class DirectoryReplicaHost {
     // ---- all replicas
 
     /** The replicas that run in this directory. */
-    Collection<PartitionRuntime> replicas() {
+    Collection<ReplicaRuntime> replicas() {
         return running.values();
     }
 
-    Optional<PartitionRuntime> replica(PartitionId id) {
+    Optional<ReplicaRuntime> replica(PartitionId id) {
         return Optional.ofNullable(running.get(id));
     }
 
-    private static void tickLog(PartitionRuntime runtime, EventLoop loop) {
+    private static void tickLog(ReplicaRuntime runtime, EventLoop loop) {
         if (runtime.loop() == loop && !runtime.isStopped()) {
             runtime.tickLog();
         }
@@ -493,7 +493,7 @@ public final class DirectoryReplicaHost {
         });
     }
 
-    private List<PartitionRuntime> withOpenLogs() {
+    private List<ReplicaRuntime> withOpenLogs() {
         return Stream.concat(running.values().stream(), releasing.stream()).toList();
     }
 
@@ -520,7 +520,7 @@ public final class DirectoryReplicaHost {
         close().forEach(log -> closings.add(() -> points.put(log.name(), closeIdle(log))));
         // No file may be deleted once the directory is unlocked.
         List<CompletableFuture<Void>> stops = new ArrayList<>(List.of(purger.end()));
-        for (PartitionRuntime runtime : withOpenLogs()) {
+        for (ReplicaRuntime runtime : withOpenLogs()) {
             stops.add(unregisterAndStop(runtime));
             closings.add(
                     () -> points.put(runtime.topicPartition(), runtime.storage().closeLog()));

@@ -1,8 +1,8 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.host.scrub.ScrubReplicaView;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -15,10 +15,11 @@ import java.util.stream.Stream;
  * Gives the scrub (the background check of stored data for damage) the replicas of one log directory, and the live
  * brokers that hold other copies according to the newest metadata.
  */
-record DirectoryScrubView(ControllerLink controller, LogDirectoryRegistry.Host host) implements ScrubReplicaView {
+record DirectoryScrubView(LogDirectoryControllerLink controller, LogDirectoryRegistry.Host host)
+        implements ScrubReplicaView {
     @Override
     public Stream<PartitionId> replicas() {
-        return host.replicas().replicas().stream().map(PartitionRuntime::id);
+        return host.replicas().replicas().stream().map(ReplicaRuntime::id);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  *
  * @param brokerEpoch supplies the epoch of the broker's last registration
  */
-record FailedDirectoryReporter(EventLoop loop, CommandSubmitter controller, LongSupplier brokerEpoch) {
+record FailedDirectoryReporter(EventLoop loop, MetadataCommandSubmitter controller, LongSupplier brokerEpoch) {
     static final long RETRY_MS = 250;
 
     /** Sends the report, and completes once it is in the metadata or the registration is outdated. Any thread. */

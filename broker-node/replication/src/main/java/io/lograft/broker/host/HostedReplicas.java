@@ -1,6 +1,6 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.cluster.ReplicaAssignmentListener;
 import io.lograft.broker.concurrent.EventLoop;
@@ -15,9 +15,9 @@ import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.DirectoryId;
@@ -52,13 +52,13 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     private record Hosted(
             ReplicaLifecycle life, StateMachineDriver<ReplicaLifecycleEvent, ReplicaLifecycleEffect> driver) {}
 
-    private final ControllerLink controller;
+    private final LogDirectoryControllerLink controller;
     private final EventLoop loop;
     private final LogDirectoryRegistry hosts;
     private final Function<TopicPartition, StateMachineInterceptor<ReplicaLifecycleEvent, ReplicaLifecycleEffect>>
             interceptors;
     private final DirectoryAssignmentSender requests;
-    private final DirectoryChooser chooser;
+    private final ReplicaLogDirectoryChooser chooser;
     private final Map<TopicPartition, Hosted> lifecycles = new LinkedHashMap<>();
     /** Publishes {@link ReplicaLifecycle#hasUnusableFiles} to other threads. */
     private final Set<TopicPartition> withUnusableFiles = ConcurrentHashMap.newKeySet();
@@ -74,7 +74,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     private volatile boolean isStopping;
 
     public HostedReplicas(
-            ControllerLink controller,
+            LogDirectoryControllerLink controller,
             EventLoop loop,
             LogDirectoryRegistry hosts,
             Function<TopicPartition, StateMachineInterceptor<ReplicaLifecycleEvent, ReplicaLifecycleEffect>>
@@ -84,7 +84,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         this.hosts = hosts;
         this.interceptors = interceptors;
         this.requests = new DirectoryAssignmentSender(controller, loop);
-        this.chooser = new DirectoryChooser(
+        this.chooser = new ReplicaLogDirectoryChooser(
                 controller,
                 requests,
                 loop,
@@ -139,7 +139,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     }
 
     @Override
-    public void configure(ReplicaSpec spec, DirectoryId directory) {
+    public void configure(DesiredReplicaState spec, DirectoryId directory) {
         if (!isStopping) {
             renames.wanted(new ReplicaLifecycleEvent.Wanted(spec, directory));
             runSteps(List.of());
@@ -435,8 +435,8 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     public String note() {
         Stream<String> failed = hosts.usable().stream()
                 .flatMap(host -> host.replicas().replicas().stream())
-                .filter(PartitionRuntime::hasFailed)
-                .map(PartitionRuntime::name);
+                .filter(ReplicaRuntime::hasFailed)
+                .map(ReplicaRuntime::name);
         return Stream.of(
                         listed(
                                 "disk full, records are refused: ",

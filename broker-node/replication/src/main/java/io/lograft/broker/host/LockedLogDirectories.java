@@ -47,7 +47,7 @@ public final class LockedLogDirectories implements AutoCloseable {
             for (ConfiguredLogDirectory disk : disks) {
                 try {
                     opened.add(LockedLogDirectory.open(broker, disk));
-                } catch (WrongDirectoryException | LogDirectory.InUseException notOurs) {
+                } catch (WrongLogDirectoryException | LogDirectory.InUseException notOurs) {
                     throw notOurs;
                 } catch (IOException unusable) {
                     LOG.error(
@@ -68,21 +68,22 @@ public final class LockedLogDirectories implements AutoCloseable {
         }
     }
 
-    private static void checkTogether(List<LockedLogDirectory> opened) throws WrongDirectoryException {
+    private static void checkTogether(List<LockedLogDirectory> opened) throws WrongLogDirectoryException {
         Map<DirectoryId, LockedLogDirectory> byId = new LinkedHashMap<>();
         LockedLogDirectory first = null;
         for (LockedLogDirectory storage : opened) {
             LockedLogDirectory twin = byId.put(storage.directoryId(), storage);
             if (twin != null) {
-                throw new WrongDirectoryException("log directories " + twin + " and " + storage + " have the same id "
-                        + storage.directoryId() + ": one is a copy of the other; use only one of them (log.dirs)");
+                throw new WrongLogDirectoryException(
+                        "log directories " + twin + " and " + storage + " have the same id " + storage.directoryId()
+                                + ": one is a copy of the other; use only one of them (log.dirs)");
             }
             if (storage.clusterId().isEmpty()) {
                 continue;
             }
             if (first != null && !first.clusterId().equals(storage.clusterId())) {
-                throw new WrongDirectoryException("log directory " + first + " belongs to cluster " + first.clusterId()
-                        + ", but " + storage + " to cluster " + storage.clusterId());
+                throw new WrongLogDirectoryException("log directory " + first + " belongs to cluster "
+                        + first.clusterId() + ", but " + storage + " to cluster " + storage.clusterId());
             }
             first = storage;
         }

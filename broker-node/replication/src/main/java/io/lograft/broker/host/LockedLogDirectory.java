@@ -2,7 +2,7 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.log.LogDirectory;
-import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
@@ -42,11 +42,11 @@ public final class LockedLogDirectory implements AutoCloseable {
         try {
             Optional<LogDirectory.Identity> identity = directory.identity();
             if (identity.isPresent() && identity.get().brokerId() != broker.value()) {
-                throw new WrongDirectoryException(disk + " belongs to broker "
+                throw new WrongLogDirectoryException(disk + " belongs to broker "
                         + identity.get().brokerId() + ", this is broker " + broker + " (broker.id)");
             }
             if (identity.isEmpty() && directory.hasPartitions()) {
-                throw new WrongDirectoryException(
+                throw new WrongLogDirectoryException(
                         disk + " holds partitions, but no meta.properties that identifies their broker;"
                                 + " restore that file, or empty the directory to have it refilled from the other replicas");
             }
@@ -90,7 +90,7 @@ public final class LockedLogDirectory implements AutoCloseable {
     }
 
     /** Returns the disk's current operation timings. Never blocks on the disk. Any thread. */
-    public DiskTimer.Reading timing() {
+    public DiskOperationTimer.Reading timing() {
         return disk.timer().read();
     }
 

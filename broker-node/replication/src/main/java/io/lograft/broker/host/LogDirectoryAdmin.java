@@ -1,7 +1,7 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /** Serves admin requests that describe this broker's log directories or move replicas between them. Thread-safe. */
 public record LogDirectoryAdmin(
         LockedLogDirectories storages, LogDirectoryRegistry hosts, DirectoryMoveScheduler replicaMoves)
-        implements LogDirectoryOperations {
+        implements LogDirectoryAdminOperations {
     /**
      * If a disk operation has been running for this long, the free space is not queried, because that might hang too.
      */
@@ -84,7 +84,7 @@ public record LogDirectoryAdmin(
                 host.diskBudget().isFull() ? State.FULL : State.ONLINE,
                 host.replicas().replicas().stream()
                         .collect(Collectors.toMap(
-                                PartitionRuntime::id, replica -> replica.log().sizeBytes())),
+                                ReplicaRuntime::id, replica -> replica.log().sizeBytes())),
                 usableBytes,
                 totalBytes,
                 reservedBytes);

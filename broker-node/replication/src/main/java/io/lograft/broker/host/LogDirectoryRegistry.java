@@ -4,8 +4,8 @@ import io.lograft.broker.cluster.LostReplicaFinder;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.NonOverlappingTask;
 import io.lograft.broker.log.io.DiskFault;
-import io.lograft.broker.replica.runtime.DiskBudget;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.image.ClusterImage;
@@ -33,7 +33,7 @@ public final class LogDirectoryRegistry {
     private static final long MARK_MS_MAX = 2_000;
 
     /** A directory with its replicas. */
-    public record Host(LockedLogDirectory storage, DirectoryReplicaHost replicas, DiskBudget diskBudget) {
+    public record Host(LockedLogDirectory storage, DirectoryReplicaHost replicas, DiskSpaceBudget diskBudget) {
         DirectoryId id() {
             return storage.directoryId();
         }
@@ -85,7 +85,7 @@ public final class LogDirectoryRegistry {
     }
 
     /** The running replicas of each directory, as views that stay current. */
-    public List<Collection<PartitionRuntime>> replicasByDirectory() {
+    public List<Collection<ReplicaRuntime>> replicasByDirectory() {
         return hosts.values().stream().map(host -> host.replicas().replicas()).toList();
     }
 

@@ -19,7 +19,8 @@ final class ParallelLogCreator {
 
     private static final int AT_ONCE = 64;
 
-    private record Order(FileIoTask<PartitionLog> making, Consumer<PartitionLog> made, Consumer<IOException> failed) {}
+    private record Order(
+            FileIoTask<PartitionLog> making, Consumer<PartitionLog> created, Consumer<IOException> failed) {}
 
     private final Executor storage;
     private final Executor helpers;
@@ -31,12 +32,12 @@ final class ParallelLogCreator {
     }
 
     /** Queues the creation of a log. The callbacks run on the storage thread. */
-    void create(FileIoTask<PartitionLog> making, Consumer<PartitionLog> made, Consumer<IOException> failed) {
+    void create(FileIoTask<PartitionLog> making, Consumer<PartitionLog> created, Consumer<IOException> failed) {
         if (orders.isEmpty()) {
             // This runs after the tasks already queued, so that the topic's other partitions join the batch.
             storage.execute(this::createBatch);
         }
-        orders.add(new Order(making, made, failed));
+        orders.add(new Order(making, created, failed));
     }
 
     private void createBatch() {
@@ -51,7 +52,7 @@ final class ParallelLogCreator {
             if (log.isCompletedExceptionally()) {
                 order.failed().accept((IOException) log.exceptionNow());
             } else {
-                order.made().accept(log.resultNow());
+                order.created().accept(log.resultNow());
             }
         }
         if (!orders.isEmpty()) {

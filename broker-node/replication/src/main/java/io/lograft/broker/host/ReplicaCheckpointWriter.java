@@ -3,8 +3,8 @@ package io.lograft.broker.host;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class ReplicaCheckpointWriter {
     private final LogDirectory directory;
     private final Executor storage;
     private final ReplicaDependencies dependencies;
-    private final Map<PartitionId, PartitionRuntime> replicas;
+    private final Map<PartitionId, ReplicaRuntime> replicas;
     private final Set<PartitionId> moved = ConcurrentHashMap.newKeySet();
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private boolean isWriting;
@@ -47,7 +47,7 @@ final class ReplicaCheckpointWriter {
             LogDirectory directory,
             Executor storage,
             ReplicaDependencies dependencies,
-            Map<PartitionId, PartitionRuntime> replicas) {
+            Map<PartitionId, ReplicaRuntime> replicas) {
         this.directory = directory;
         this.storage = storage;
         this.dependencies = dependencies;
@@ -78,7 +78,7 @@ final class ReplicaCheckpointWriter {
         }
     }
 
-    private CompletableFuture<Void> write(Collection<PartitionRuntime> runtimes) {
+    private CompletableFuture<Void> write(Collection<ReplicaRuntime> runtimes) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         storage.execute(() -> {
             waiting.add(() -> collect(runtimes, done));
@@ -96,9 +96,9 @@ final class ReplicaCheckpointWriter {
         }
     }
 
-    private void collect(Collection<PartitionRuntime> runtimes, CompletableFuture<Void> done) {
-        Map<PartitionRuntime, CompletableFuture<LogDirectory.Checkpoint>> collected = new LinkedHashMap<>();
-        for (PartitionRuntime runtime : runtimes) {
+    private void collect(Collection<ReplicaRuntime> runtimes, CompletableFuture<Void> done) {
+        Map<ReplicaRuntime, CompletableFuture<LogDirectory.Checkpoint>> collected = new LinkedHashMap<>();
+        for (ReplicaRuntime runtime : runtimes) {
             collected.put(runtime, runtime.storage().checkpoint());
         }
         CompletableFuture.allOf(collected.values().toArray(CompletableFuture[]::new))
@@ -112,7 +112,7 @@ final class ReplicaCheckpointWriter {
     }
 
     private void written(
-            Map<PartitionRuntime, CompletableFuture<LogDirectory.Checkpoint>> collected, CompletableFuture<Void> done) {
+            Map<ReplicaRuntime, CompletableFuture<LogDirectory.Checkpoint>> collected, CompletableFuture<Void> done) {
         // If a replica was removed meanwhile, another topic's replica may now have its name.
         collected
                 .keySet()

@@ -1,6 +1,6 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
@@ -9,7 +9,7 @@ import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.move.ReplicaFileCopier;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
@@ -60,7 +60,7 @@ final class ReplicaDirectoryMove {
 
     /** The dependencies shared by all moves of a broker. */
     record Context(
-            ControllerLink controller,
+            LogDirectoryControllerLink controller,
             EventLoop loop,
             HostedReplicas replicas,
             Executor thread,
@@ -74,7 +74,7 @@ final class ReplicaDirectoryMove {
     private final Move move;
     private final Context context;
     private final Consumer<MetadataCommandReply> ended;
-    private PartitionRuntime runtime;
+    private ReplicaRuntime runtime;
 
     ReplicaDirectoryMove(Move move, Context context, Consumer<MetadataCommandReply> ended) {
         this.move = move;

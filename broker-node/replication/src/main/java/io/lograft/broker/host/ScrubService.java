@@ -1,13 +1,13 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.host.scrub.ScrubRepairGraceTracker;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.ErrorCode;
@@ -26,18 +26,19 @@ import java.util.concurrent.Executor;
 
 /**
  * Runs the broker's scrubs, which verify logs in the background and repair damage. Each log directory has a
- * {@link DirectoryScrub} and a {@link VerifyReplicaHandler}, which share a thread. Thread-safe.
+ * {@link LogDirectoryScrubber} and a {@link VerifyReplicaHandler}, which share a thread. Thread-safe.
  */
 public final class ScrubService {
     /** The parts of the broker that a scrub uses. The loop only keeps its timers. */
-    public record Context(ControllerLink controller, EventLoop loop, LogDirectoryRegistry hosts, PeerCalls peers) {}
+    public record Context(
+            LogDirectoryControllerLink controller, EventLoop loop, LogDirectoryRegistry hosts, PeerCalls peers) {}
 
     private final LogDirectoryRegistry hosts;
     private final Clock clock;
     /** Owned by the metadata loop. */
     private final ScrubRepairGraceTracker chances = new ScrubRepairGraceTracker();
 
-    private final Map<DirectoryId, DirectoryScrub> scrubs = new LinkedHashMap<>();
+    private final Map<DirectoryId, LogDirectoryScrubber> scrubs = new LinkedHashMap<>();
     private final Map<DirectoryId, VerifyReplicaHandler> verifiers = new HashMap<>();
 
     public ScrubService(Context broker, ThreadSource threads, ScrubConfig config) {
@@ -47,21 +48,21 @@ public final class ScrubService {
             Executor thread = threads.workers("scrub", 1);
             verifiers.put(host.id(), new VerifyReplicaHandler(thread));
             if (config.bytesPerSecond() > 0) {
-                scrubs.put(host.id(), new DirectoryScrub(broker, host, thread, config));
+                scrubs.put(host.id(), new LogDirectoryScrubber(broker, host, thread, config));
             }
         }
     }
 
     public void start() {
-        scrubs.values().forEach(DirectoryScrub::start);
+        scrubs.values().forEach(LogDirectoryScrubber::start);
     }
 
     public void stop() {
-        scrubs.values().forEach(DirectoryScrub::stop);
+        scrubs.values().forEach(LogDirectoryScrubber::stop);
     }
 
     /** Returns the scrub of each directory, or an empty list if scrubbing is disabled. */
-    public List<DirectoryScrub> all() {
+    public List<LogDirectoryScrubber> all() {
         return List.copyOf(scrubs.values());
     }
 
@@ -70,7 +71,7 @@ public final class ScrubService {
      * wait for a repair. See {@link HostedReplicas.Repairs#offer}.
      */
     public boolean offer(DirectoryId directory, PartitionId id, long offset) {
-        DirectoryScrub scrub = scrubs.get(directory);
+        LogDirectoryScrubber scrub = scrubs.get(directory);
         if (scrub == null || !scrub.isRunning() || !scrub.isAllowed()) {
             return false;
         }
@@ -84,7 +85,7 @@ public final class ScrubService {
     /** The damage that is not repaired yet. A failed directory is reported as a whole, so its replicas are left out. */
     public List<ScrubProgress.Point> damaged() {
         return scrubs.values().stream()
-                .filter(DirectoryScrub::isRunning)
+                .filter(LogDirectoryScrubber::isRunning)
                 .flatMap(scrub -> scrub.progress().damaged().stream())
                 .toList();
     }
@@ -93,7 +94,7 @@ public final class ScrubService {
     public CompletableFuture<VerifyReplicaResponse> verify(VerifyReplicaRequest request) {
         PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
         for (LogDirectoryRegistry.Host host : hosts.usable()) {
-            Optional<PartitionRuntime> replica = host.replicas().replica(id).filter(running -> !running.hasFailed());
+            Optional<ReplicaRuntime> replica = host.replicas().replica(id).filter(running -> !running.hasFailed());
             if (replica.isPresent()) {
                 return verifiers.get(host.id()).verify(replica.get().log(), request);
             }

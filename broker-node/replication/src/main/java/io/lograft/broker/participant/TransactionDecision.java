@@ -10,7 +10,8 @@ import io.lograft.record.TransactionMarker.Outcome;
  * @param markerEpoch the epoch in the marker; a higher one fences the producer
  * @param number the transaction's number, which counts from 1 for each producer id
  */
-public record TransactionDecision(ProducerEpoch producer, short markerEpoch, int number, Outcome outcome) {
+public record TransactionDecision(
+        TransactionalProducerIdAndEpoch producer, short markerEpoch, int number, Outcome outcome) {
     /** The marker that a partition stores. */
     public TransactionMarker marker() {
         return new TransactionMarker(producer.producerId(), markerEpoch, outcome, number);

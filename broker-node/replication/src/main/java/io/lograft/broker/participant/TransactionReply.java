@@ -8,7 +8,7 @@ import io.lograft.model.Failure;
 public sealed interface TransactionReply {
 
     /** The request succeeded, and the producer continues with this id and epoch. */
-    record Granted(ProducerEpoch producer) implements TransactionReply {}
+    record Granted(TransactionalProducerIdAndEpoch producer) implements TransactionReply {}
 
     /** The participants belong to the open transaction, which has this number. */
     record Admitted(int number) implements TransactionReply {}

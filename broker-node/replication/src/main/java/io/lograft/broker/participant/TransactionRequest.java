@@ -37,7 +37,11 @@ public sealed interface TransactionRequest {
      * @param present the id and epoch of a producer that only wants its next epoch (KIP-360)
      * @param freshProducerId an unused id of this shard, after {@link TransactionReply.NeedsProducerId}
      */
-    record Init(String transactionalId, int timeoutMs, Optional<ProducerEpoch> present, OptionalLong freshProducerId)
+    record Init(
+            String transactionalId,
+            int timeoutMs,
+            Optional<TransactionalProducerIdAndEpoch> present,
+            OptionalLong freshProducerId)
             implements ById {}
 
     /**
@@ -47,7 +51,10 @@ public sealed interface TransactionRequest {
      * @param connection rises with each connection that this broker accepts
      */
     record Add(
-            String transactionalId, ProducerEpoch producer, List<TransactionParticipant> participants, long connection)
+            String transactionalId,
+            TransactionalProducerIdAndEpoch producer,
+            List<TransactionParticipant> participants,
+            long connection)
             implements ById {
         public Add {
             participants = List.copyOf(participants);
@@ -61,7 +68,7 @@ public sealed interface TransactionRequest {
      */
     record Admit(
             String transactionalId,
-            ProducerEpoch producer,
+            TransactionalProducerIdAndEpoch producer,
             TransactionProtocolVersion flow,
             TransactionParticipant participant,
             int lastMarkerNumber)
@@ -75,7 +82,7 @@ public sealed interface TransactionRequest {
      */
     record End(
             String transactionalId,
-            ProducerEpoch producer,
+            TransactionalProducerIdAndEpoch producer,
             Outcome outcome,
             TransactionProtocolVersion flow,
             long connection,
@@ -99,6 +106,9 @@ public sealed interface TransactionRequest {
      * @param isAbortWanted an operator wants it aborted. Then {@code Held} comes once the participant has its marker
      */
     record Resolve(
-            ProducerEpoch producer, TransactionParticipant participant, int lastMarkerNumber, boolean isAbortWanted)
+            TransactionalProducerIdAndEpoch producer,
+            TransactionParticipant participant,
+            int lastMarkerNumber,
+            boolean isAbortWanted)
             implements TransactionRequest {}
 }

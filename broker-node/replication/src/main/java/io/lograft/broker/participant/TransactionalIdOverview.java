@@ -10,7 +10,7 @@ import java.util.List;
  */
 public record TransactionalIdOverview(
         String transactionalId,
-        ProducerEpoch producer,
+        TransactionalProducerIdAndEpoch producer,
         State state,
         int timeoutMs,
         long startedAtMs,

@@ -34,13 +34,13 @@ final class FollowerRole {
 
     private static final long NO_STREAM = -1;
 
-    private final ReplicaLog log;
+    private final ReadOnlyReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
     private final FollowerReadLease lease;
     private final Map<ReplicationStreamKind, Long> streams = new EnumMap<>(ReplicationStreamKind.class);
 
-    private PartitionConfiguration configuration;
+    private PartitionLeaderAndIsr configuration;
     private BrokerId leader;
     private boolean isInSync;
     private State state = State.WAITING;
@@ -77,8 +77,8 @@ final class FollowerRole {
     private FollowerReadState ackedReaders = FollowerReadState.REFUSED;
 
     FollowerRole(
-            PartitionConfiguration configuration,
-            ReplicaLog log,
+            PartitionLeaderAndIsr configuration,
+            ReadOnlyReplicaLog log,
             ReplicaSettings settings,
             HighWatermark highWatermark,
             FollowerReadLease lease,
@@ -103,7 +103,7 @@ final class FollowerRole {
     }
 
     /** Takes a newer configuration with some other broker as leader. */
-    void configure(PartitionConfiguration newer, long nowMs, List<ReplicaEffect> effects) {
+    void configure(PartitionLeaderAndIsr newer, long nowMs, List<ReplicaEffect> effects) {
         // The leader forgets followers of another broker epoch, so a new registration follows again, too.
         boolean followsOn = newer.leaderEpoch() == configuration.leaderEpoch()
                 && newer.selfBrokerEpoch() == configuration.selfBrokerEpoch();
@@ -314,10 +314,10 @@ final class FollowerRole {
                 .isEmpty();
     }
 
-    private static boolean isInSync(PartitionConfiguration configuration) {
+    private static boolean isInSync(PartitionLeaderAndIsr configuration) {
         return configuration
                 .member(configuration.self())
-                .filter(PartitionConfiguration.Member::inSync)
+                .filter(PartitionLeaderAndIsr.Member::inSync)
                 .isPresent();
     }
 

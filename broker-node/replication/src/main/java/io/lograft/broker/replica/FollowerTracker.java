@@ -1,6 +1,6 @@
 package io.lograft.broker.replica;
 
-import io.lograft.broker.replica.PartitionConfiguration.Member;
+import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
@@ -11,16 +11,16 @@ import java.util.List;
  * partition loop.
  */
 final class FollowerTracker {
-    private final ReplicaLog log;
-    private PartitionConfiguration configuration;
+    private final ReadOnlyReplicaLog log;
+    private PartitionLeaderAndIsr configuration;
     private FollowerProgress[] followers = new FollowerProgress[0];
     private List<ReadReplica> serving = List.of();
 
-    FollowerTracker(ReplicaLog log) {
+    FollowerTracker(ReadOnlyReplicaLog log) {
         this.log = log;
     }
 
-    void configure(PartitionConfiguration newer, long nowMs) {
+    void configure(PartitionLeaderAndIsr newer, long nowMs) {
         FollowerProgress[] former = followers;
         List<Member> members = newer.replicas();
         followers = new FollowerProgress[members.size()];
@@ -45,11 +45,11 @@ final class FollowerTracker {
         configuration = newer;
     }
 
-    private static boolean isInSync(PartitionConfiguration configuration, BrokerId id) {
+    private static boolean isInSync(PartitionLeaderAndIsr configuration, BrokerId id) {
         return configuration.member(id).filter(Member::inSync).isPresent();
     }
 
-    PartitionConfiguration configuration() {
+    PartitionLeaderAndIsr configuration() {
         return configuration;
     }
 

@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class IsrPolicy {
     private final ReplicaSettings settings;
-    private final ReplicaLog log;
+    private final ReadOnlyReplicaLog log;
     private final FollowerTracker followers;
     private long confirmed;
     private long proposed;
@@ -25,13 +25,13 @@ final class IsrPolicy {
     private long lastProposedMs;
     private long backoffMs;
 
-    IsrPolicy(ReplicaSettings settings, ReplicaLog log, FollowerTracker followers) {
+    IsrPolicy(ReplicaSettings settings, ReadOnlyReplicaLog log, FollowerTracker followers) {
         this.log = log;
         this.followers = followers;
         this.settings = settings;
     }
 
-    void configure(PartitionConfiguration configuration) {
+    void configure(PartitionLeaderAndIsr configuration) {
         // After a metadata change there may be a new controller, which has received no proposal.
         backoffMs = settings.proposalRetryMs();
         if (configuration.partitionEpoch() == partitionEpoch) {
@@ -88,7 +88,7 @@ final class IsrPolicy {
      */
     private boolean hasCaughtUp(int index, long neededOffset) {
         FollowerProgress follower = followers.all()[index];
-        PartitionConfiguration.Member member =
+        PartitionLeaderAndIsr.Member member =
                 followers.configuration().replicas().get(index);
         return member.admissible()
                 && member.brokerEpoch() == follower.brokerEpoch()
@@ -121,7 +121,7 @@ final class IsrPolicy {
      * proposing the confirmed set. An unchanged proposal is repeated with exponential backoff, so as not to add to a
      * busy controller's backlog.
      */
-    private void propose(long wanted, PartitionConfiguration configuration, long nowMs, List<ReplicaEffect> effects) {
+    private void propose(long wanted, PartitionLeaderAndIsr configuration, long nowMs, List<ReplicaEffect> effects) {
         if (!outstanding && wanted == confirmed) {
             return;
         }
@@ -141,7 +141,7 @@ final class IsrPolicy {
         List<IsrMember> members = new ArrayList<>();
         for (int i = 0; i < configuration.replicas().size(); i++) {
             if ((wanted & (1L << i)) != 0) {
-                PartitionConfiguration.Member member = configuration.replicas().get(i);
+                PartitionLeaderAndIsr.Member member = configuration.replicas().get(i);
                 members.add(new IsrMember(member.id(), member.brokerEpoch()));
             }
         }

@@ -6,27 +6,27 @@ import java.util.List;
 
 /**
  * The replica as leader, for one leader epoch: replicates its log to the followers and moves the high watermark.
- * {@link LeaderWrites} handles produced batches, {@link LeaderTransactions} handles transactional ones, and
+ * {@link LeaderProduceHandler} handles produced batches, {@link LeaderTransactions} handles transactional ones, and
  * {@link IsrPolicy} decides on the in-sync set. Owned by: partition loop. See {@code docs/internals/replication.md}.
  */
 final class LeaderRole {
-    private final ReplicaLog log;
+    private final ReadOnlyReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
     private final FollowerTracker followers;
-    private final LeaderWrites writes;
+    private final LeaderProduceHandler writes;
     private final LeaderTransactions transactions;
     private final IsrPolicy isr;
-    private final LeaderLogStart logStart;
+    private final LeaderLogStartAdvancer logStart;
     private final LeadershipTransferTrigger transferTrigger;
     private final int leaderEpoch;
     private final long epochStartOffset;
 
-    private PartitionConfiguration configuration;
+    private PartitionLeaderAndIsr configuration;
 
     LeaderRole(
-            PartitionConfiguration configuration,
-            ReplicaLog log,
+            PartitionLeaderAndIsr configuration,
+            ReadOnlyReplicaLog log,
             ReplicaSettings settings,
             HighWatermark highWatermark,
             LeadershipTransferTrigger transferTrigger,
@@ -39,10 +39,10 @@ final class LeaderRole {
         this.transferTrigger = transferTrigger;
         transferTrigger.begin(nowMs);
         this.leaderEpoch = configuration.leaderEpoch();
-        this.logStart = new LeaderLogStart(log, highWatermark, leaderEpoch, settings.pendingRequestsMax());
+        this.logStart = new LeaderLogStartAdvancer(log, highWatermark, leaderEpoch, settings.pendingRequestsMax());
         this.epochStartOffset = log.logEndOffset();
         adopt(configuration, nowMs);
-        this.writes = new LeaderWrites(log, settings, highWatermark, transferTrigger, followers);
+        this.writes = new LeaderProduceHandler(log, settings, highWatermark, transferTrigger, followers);
         this.transactions = new LeaderTransactions(log, writes, settings, leaderEpoch, nowMs);
     }
 
@@ -51,7 +51,7 @@ final class LeaderRole {
         return highWatermark.offset() >= epochStartOffset;
     }
 
-    LeaderWrites writes() {
+    LeaderProduceHandler writes() {
         return writes;
     }
 
@@ -62,12 +62,12 @@ final class LeaderRole {
     // ---- metadata
 
     /** Takes a newer configuration of the same leader epoch. */
-    void configure(PartitionConfiguration newer, long nowMs, List<ReplicaEffect> effects) {
+    void configure(PartitionLeaderAndIsr newer, long nowMs, List<ReplicaEffect> effects) {
         adopt(newer, nowMs);
         writes.configure(newer, effects);
     }
 
-    private void adopt(PartitionConfiguration newer, long nowMs) {
+    private void adopt(PartitionLeaderAndIsr newer, long nowMs) {
         configuration = newer;
         followers.configure(newer, nowMs);
         isr.configure(newer);
@@ -75,7 +75,7 @@ final class LeaderRole {
     }
 
     /** Ends the leadership, and fails all waiting requests. */
-    void depose(PartitionConfiguration newest, List<ReplicaEffect> effects) {
+    void depose(PartitionLeaderAndIsr newest, List<ReplicaEffect> effects) {
         writes.depose(newest, effects);
         transactions.depose(effects);
         logStart.depose(effects);

@@ -1,11 +1,11 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.SequenceCheck;
-import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.replica.ReplicaEvent.Produced;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -47,8 +47,8 @@ final class LeaderTransactions {
     /** The coordinator has this partition in the transaction of that number. */
     private record Admission(String transactionalId, short epoch, int number) {}
 
-    private final ReplicaLog log;
-    private final LeaderWrites writes;
+    private final ReadOnlyReplicaLog log;
+    private final LeaderProduceHandler writes;
     private final int leaderEpoch;
     private final ParkedTransactionalBatches parked;
     /**
@@ -67,7 +67,12 @@ final class LeaderTransactions {
     /** The log end at the last review. */
     private long reviewedBelow;
 
-    LeaderTransactions(ReplicaLog log, LeaderWrites writes, ReplicaSettings settings, int leaderEpoch, long nowMs) {
+    LeaderTransactions(
+            ReadOnlyReplicaLog log,
+            LeaderProduceHandler writes,
+            ReplicaSettings settings,
+            int leaderEpoch,
+            long nowMs) {
         this.log = log;
         this.writes = writes;
         this.leaderEpoch = leaderEpoch;
@@ -79,9 +84,9 @@ final class LeaderTransactions {
 
     void produced(Produced event, long nowMs, List<ReplicaEffect> effects) {
         switch (event.transaction()) {
-            case TransactionalWrite.Records records -> records(event, nowMs, effects);
-            case TransactionalWrite.Marker marker -> marker(event, marker.decision(), nowMs, effects);
-            case TransactionalWrite.OrphanEnd end -> orphanEnd(event, end, nowMs, effects);
+            case TransactionalBatchInfo.Records records -> records(event, nowMs, effects);
+            case TransactionalBatchInfo.Marker marker -> marker(event, marker.decision(), nowMs, effects);
+            case TransactionalBatchInfo.OrphanEnd end -> orphanEnd(event, end, nowMs, effects);
         }
     }
 
@@ -134,7 +139,7 @@ final class LeaderTransactions {
     /** Returns the coordinator request that a batch must wait for, or empty if it can be appended or refused now. */
     private Optional<ReplicaEffect.CoordinatorRequest> requestFor(Produced event) {
         BatchHeader header = event.header();
-        TransactionalWrite.Records records = (TransactionalWrite.Records) event.transaction();
+        TransactionalBatchInfo.Records records = (TransactionalBatchInfo.Records) event.transaction();
         ProducerStatus status = log.producer(header.producerId());
         Admission admission = admissions.get(header.producerId());
         boolean isAdmitted = admission != null
@@ -144,7 +149,7 @@ final class LeaderTransactions {
         // An admission comes only after all earlier markers, so an older transaction that is still open has lost its
         // own.
         boolean meetsOrphan = status.isOpen() && status.epoch() != header.producerEpoch();
-        if ((isAdmitted && !meetsOrphan) || !(writes.checkSequence(event) instanceof SequenceCheck.New)) {
+        if ((isAdmitted && !meetsOrphan) || !(writes.checkSequence(event) instanceof SequenceCheckResult.New)) {
             return Optional.empty();
         }
         return Optional.of(
@@ -153,7 +158,7 @@ final class LeaderTransactions {
                         : new ReplicaEffect.RequestAdmission(
                                 leaderEpoch,
                                 ++lastRequestId,
-                                new ProducerEpoch(header.producerId(), header.producerEpoch()),
+                                new TransactionalProducerIdAndEpoch(header.producerId(), header.producerEpoch()),
                                 records,
                                 status.markerNumber()));
     }
@@ -162,7 +167,7 @@ final class LeaderTransactions {
         return new ReplicaEffect.RequestOutcome(
                 leaderEpoch,
                 ++lastRequestId,
-                new ProducerEpoch(open.producerId(), open.epoch()),
+                new TransactionalProducerIdAndEpoch(open.producerId(), open.epoch()),
                 open.markerNumber(),
                 open.openOffset());
     }
@@ -180,7 +185,7 @@ final class LeaderTransactions {
         if (event.request() instanceof ReplicaEffect.RequestOutcome request
                 && event.reply() instanceof TransactionReply.Orphaned orphaned) {
             effects.add(new ReplicaEffect.EndOrphan(
-                    new TransactionalWrite.OrphanEnd(orphaned.decision(), request.openOffset())));
+                    new TransactionalBatchInfo.OrphanEnd(orphaned.decision(), request.openOffset())));
         }
         if (!isAwaited) {
             return;
@@ -196,7 +201,7 @@ final class LeaderTransactions {
     /** Applies the coordinator's reply. Returns false if the request must be retried. */
     private boolean applyAdmissionReply(
             ReplicaEffect.RequestAdmission request, TransactionReply reply, List<ReplicaEffect> effects) {
-        ProducerEpoch producer = request.producer();
+        TransactionalProducerIdAndEpoch producer = request.producer();
         String transactionalId = request.records().transactionalId();
         if (reply instanceof TransactionReply.Admitted(int number)
                 && number > log.producer(producer.producerId()).markerNumber()) {
@@ -231,18 +236,18 @@ final class LeaderTransactions {
     // ---- markers
 
     private void marker(Produced event, TransactionDecision decision, long nowMs, List<ReplicaEffect> effects) {
-        ProducerEpoch producer = decision.producer();
+        TransactionalProducerIdAndEpoch producer = decision.producer();
         ProducerStatus status = log.producer(producer.producerId());
         if (decision.number() <= status.markerNumber()) {
             writes.completeWhenLogCommitted(event, effects);
         } else if (status.isOpen() && status.epoch() != producer.epoch()) {
             // That transaction has lost its own marker, and must not get the outcome of this one.
             TransactionDecision abort = new TransactionDecision(
-                    new ProducerEpoch(producer.producerId(), status.epoch()),
+                    new TransactionalProducerIdAndEpoch(producer.producerId(), status.epoch()),
                     status.epoch(),
                     Math.max(status.markerNumber(), 0),
                     Outcome.ABORT);
-            effects.add(new ReplicaEffect.EndOrphan(new TransactionalWrite.OrphanEnd(abort, status.openOffset())));
+            effects.add(new ReplicaEffect.EndOrphan(new TransactionalBatchInfo.OrphanEnd(abort, status.openOffset())));
             writes.refuse(event.requestId(), ErrorCode.BUSY, "an older transaction is being aborted first", effects);
         } else {
             // In the classic flow the next transaction has the same epoch, and its admission could let these in.
@@ -258,7 +263,8 @@ final class LeaderTransactions {
         }
     }
 
-    private void orphanEnd(Produced event, TransactionalWrite.OrphanEnd end, long nowMs, List<ReplicaEffect> effects) {
+    private void orphanEnd(
+            Produced event, TransactionalBatchInfo.OrphanEnd end, long nowMs, List<ReplicaEffect> effects) {
         if (log.producer(end.decision().producer().producerId()).openOffset() == end.openOffset()) {
             appendMarker(event, end.decision(), nowMs, effects);
         } else {

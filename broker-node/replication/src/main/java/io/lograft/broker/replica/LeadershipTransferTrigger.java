@@ -16,7 +16,7 @@ final class LeadershipTransferTrigger {
     private static final long BACKOFF_MAX_MS = 60_000;
     private static final long NONE = -1;
 
-    private final ReplicaLog log;
+    private final ReadOnlyReplicaLog log;
     private final ReplicaSettings settings;
     private long flushedSeen;
     private long flushStalledSinceMs;
@@ -29,7 +29,7 @@ final class LeadershipTransferTrigger {
     private long notBeforeMs = Long.MIN_VALUE;
     private long backoffMs;
 
-    LeadershipTransferTrigger(ReplicaLog log, ReplicaSettings settings) {
+    LeadershipTransferTrigger(ReadOnlyReplicaLog log, ReplicaSettings settings) {
         this.log = log;
         this.settings = settings;
         this.backoffMs = settings.lagTimeMaxMs();
@@ -43,7 +43,7 @@ final class LeadershipTransferTrigger {
         diskFullAt = NONE;
     }
 
-    void configure(PartitionConfiguration configuration, long nowMs) {
+    void configure(PartitionLeaderAndIsr configuration, long nowMs) {
         boolean small = configuration.isrSize() < configuration.minimum() && isMinimumLive(configuration);
         if (small && !isrSmall) {
             isrSmallSinceMs = nowMs;
@@ -52,9 +52,9 @@ final class LeadershipTransferTrigger {
     }
 
     /** Returns true if enough replicas are live for the minimum ISR. Otherwise another leader could do no better. */
-    private static boolean isMinimumLive(PartitionConfiguration configuration) {
+    private static boolean isMinimumLive(PartitionLeaderAndIsr configuration) {
         int live = 0;
-        for (PartitionConfiguration.Member member : configuration.replicas()) {
+        for (PartitionLeaderAndIsr.Member member : configuration.replicas()) {
             live += member.admissible() || member.id().equals(configuration.self()) ? 1 : 0;
         }
         return live >= configuration.minimum();
@@ -76,7 +76,7 @@ final class LeadershipTransferTrigger {
         diskFullAt = log.logEndOffset();
     }
 
-    void check(PartitionConfiguration configuration, long nowMs, List<ReplicaEffect> effects) {
+    void check(PartitionLeaderAndIsr configuration, long nowMs, List<ReplicaEffect> effects) {
         long flushed = log.flushedOffset();
         if (flushed > flushedSeen) {
             flushedSeen = flushed;
@@ -99,7 +99,7 @@ final class LeadershipTransferTrigger {
     }
 
     /** Returns when the next check is due, or Long.MAX_VALUE if there is no problem. */
-    long dueMs(PartitionConfiguration configuration) {
+    long dueMs(PartitionLeaderAndIsr configuration) {
         long due = draining || diskFullAt != NONE ? Long.MIN_VALUE : Long.MAX_VALUE;
         if (isrSmall) {
             due = Math.min(due, isrSmallSinceMs + settings.lagTimeMaxMs());
@@ -110,7 +110,7 @@ final class LeadershipTransferTrigger {
         return due == Long.MAX_VALUE ? due : Math.max(due, notBeforeMs);
     }
 
-    private boolean isFlushWaitedFor(PartitionConfiguration configuration) {
+    private boolean isFlushWaitedFor(PartitionLeaderAndIsr configuration) {
         return configuration.flushMode() == FlushMode.COMMIT && log.flushedOffset() < log.logEndOffset();
     }
 
@@ -126,8 +126,8 @@ final class LeadershipTransferTrigger {
                 : "the flushed offset is stuck at " + flushed + " below the log end " + log.logEndOffset();
     }
 
-    private static boolean hasSuccessor(PartitionConfiguration configuration) {
-        for (PartitionConfiguration.Member member : configuration.replicas()) {
+    private static boolean hasSuccessor(PartitionLeaderAndIsr configuration) {
+        for (PartitionLeaderAndIsr.Member member : configuration.replicas()) {
             boolean knowsAll = member.inSync() || member.eligible();
             if (knowsAll && member.admissible() && !member.id().equals(configuration.self())) {
                 return true;

@@ -21,7 +21,7 @@ record LogDivergenceFinder(List<EpochStart> epochs, long logStartOffset, long lo
     record ResumePoint(long offset, boolean startOver) {}
 
     /** Returns the epochs as consumers see them, including those known from remote storage. */
-    static LogDivergenceFinder forReaders(ReplicaLog log) {
+    static LogDivergenceFinder forReaders(ReadOnlyReplicaLog log) {
         long localStart = log.logStartOffset();
         List<EpochStart> epochs = new ArrayList<>();
         for (EpochStart remote : log.remote().epochs()) {
@@ -41,7 +41,7 @@ record LogDivergenceFinder(List<EpochStart> epochs, long logStartOffset, long lo
                 epochs, Math.max(log.firstOffset(), epochs.getFirst().startOffset()), log.logEndOffset());
     }
 
-    static LogDivergenceFinder of(ReplicaLog log) {
+    static LogDivergenceFinder of(ReadOnlyReplicaLog log) {
         return new LogDivergenceFinder(log.epochs(), log.logStartOffset(), log.logEndOffset());
     }
 

@@ -45,12 +45,12 @@ import java.util.Optional;
  * </pre>
  */
 public final class PartitionReplica {
-    private final ReplicaLog log;
+    private final ReadOnlyReplicaLog log;
     private final ReplicaSettings settings;
     private final HighWatermark highWatermark;
     private final ReplicaInvariants invariants;
 
-    private PartitionConfiguration configuration;
+    private PartitionLeaderAndIsr configuration;
     /** Null unless this replica leads. */
     private LeaderRole leader;
     /** Null unless this replica follows. */
@@ -72,7 +72,8 @@ public final class PartitionReplica {
      * @param highWatermark as stored by the last run, 0 where nothing is known; clipped to the log
      * @param firstFollowNumber greater than any number that this process has used for this partition before
      */
-    public PartitionReplica(ReplicaLog log, ReplicaSettings settings, long highWatermark, long firstFollowNumber) {
+    public PartitionReplica(
+            ReadOnlyReplicaLog log, ReplicaSettings settings, long highWatermark, long firstFollowNumber) {
         this.log = log;
         this.settings = settings;
         this.highWatermark = new HighWatermark(Math.clamp(highWatermark, log.logStartOffset(), log.logEndOffset()));
@@ -173,7 +174,7 @@ public final class PartitionReplica {
 
     // ---- roles
 
-    private void metadataChanged(PartitionConfiguration newer, long nowMs, List<ReplicaEffect> effects) {
+    private void metadataChanged(PartitionLeaderAndIsr newer, long nowMs, List<ReplicaEffect> effects) {
         if (configuration != null
                 && (newer.partitionEpoch() < configuration.partitionEpoch()
                         || newer.leaderEpoch() < configuration.leaderEpoch())) {
@@ -196,7 +197,7 @@ public final class PartitionReplica {
      * Starts a change of the flush mode. The log must record OS before unflushed records are acknowledged. It records
      * COMMIT only once everything up to the current log end is flushed.
      */
-    private void flushModeChanged(PartitionConfiguration newer, List<ReplicaEffect> effects) {
+    private void flushModeChanged(PartitionLeaderAndIsr newer, List<ReplicaEffect> effects) {
         commitsFrom = -1;
         if (log.flushMode() == newer.flushMode() || !newer.isCurrentIncarnation()) {
             return;
@@ -486,7 +487,7 @@ public final class PartitionReplica {
     }
 
     /** Returns the newest configuration, or empty before the first. */
-    public Optional<PartitionConfiguration> configuration() {
+    public Optional<PartitionLeaderAndIsr> configuration() {
         return Optional.ofNullable(configuration);
     }
 

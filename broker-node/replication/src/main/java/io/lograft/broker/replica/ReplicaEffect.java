@@ -1,7 +1,7 @@
 package io.lograft.broker.replica;
 
-import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -162,23 +162,28 @@ public sealed interface ReplicaEffect {
      * The leader epoch and id only make each request unique.
      */
     sealed interface CoordinatorRequest extends OfTransaction {
-        ProducerEpoch producer();
+        TransactionalProducerIdAndEpoch producer();
     }
 
     /** Request permission for this partition to append the producer's batches. */
     record RequestAdmission(
-            int leaderEpoch, long id, ProducerEpoch producer, TransactionalWrite.Records records, int lastMarkerNumber)
+            int leaderEpoch,
+            long id,
+            TransactionalProducerIdAndEpoch producer,
+            TransactionalBatchInfo.Records records,
+            int lastMarkerNumber)
             implements CoordinatorRequest {}
 
     /** Query whether a marker will be sent for the transaction that begins at {@code openOffset}. */
-    record RequestOutcome(int leaderEpoch, long id, ProducerEpoch producer, int lastMarkerNumber, long openOffset)
+    record RequestOutcome(
+            int leaderEpoch, long id, TransactionalProducerIdAndEpoch producer, int lastMarkerNumber, long openOffset)
             implements CoordinatorRequest {}
 
     /** Deliver {@link ReplicaEvent.ParkedDue} after the effects of this event. */
     record ResumeParked(long producerId) implements OfTransaction {}
 
     /** Make this marker's batch, and deliver it as {@link ReplicaEvent.Produced}. */
-    record EndOrphan(TransactionalWrite.OrphanEnd end) implements OfTransaction {}
+    record EndOrphan(TransactionalBatchInfo.OrphanEnd end) implements OfTransaction {}
 
     // ---- to the controller
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.participant.TransactionReply;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -27,7 +27,7 @@ public sealed interface ReplicaEvent {
     // ---- from metadata, disk and clock
 
     /** The metadata changed, or the replica has just been opened. Older partition epochs than the last are ignored. */
-    record MetadataChanged(PartitionConfiguration configuration) implements ReplicaEvent {}
+    record MetadataChanged(PartitionLeaderAndIsr configuration) implements ReplicaEvent {}
 
     /**
      * The shell has no further event at hand. Only now are followers pushed to, acknowledgements sent, the high
@@ -89,7 +89,7 @@ public sealed interface ReplicaEvent {
             int clientLeaderEpoch,
             SentSequences sequences,
             long atOffset,
-            TransactionalWrite transaction)
+            TransactionalBatchInfo transaction)
             implements ReplicaEvent {
         /** The value of {@code atOffset} for a batch that may get any offset. */
         public static final long AT_LOG_END = -1;
@@ -141,7 +141,7 @@ public sealed interface ReplicaEvent {
     /** Retention allows the log start to advance to this offset. It is still limited to the high watermark. */
     record RetentionDue(long logStartOffset) implements ToLeader {}
 
-    /** A new log start is durable, so {@link ReplicaLog#recordedLogStartOffset} has moved. */
+    /** A new log start is durable, so {@link ReadOnlyReplicaLog#recordedLogStartOffset} has moved. */
     record LogStartRecorded() implements ReplicaEvent {
         public static final LogStartRecorded INSTANCE = new LogStartRecorded();
     }

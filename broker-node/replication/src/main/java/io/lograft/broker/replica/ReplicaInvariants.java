@@ -10,16 +10,16 @@ import io.lograft.model.FlushMode;
  * nothing. Owned by: partition loop.
  */
 final class ReplicaInvariants {
-    private final ReplicaLog log;
+    private final ReadOnlyReplicaLog log;
     private final HighWatermark highWatermark;
 
-    ReplicaInvariants(ReplicaLog log, HighWatermark highWatermark) {
+    ReplicaInvariants(ReadOnlyReplicaLog log, HighWatermark highWatermark) {
         this.log = log;
         this.highWatermark = highWatermark;
     }
 
     /** Checks one effect against the log as it is before the effect. */
-    void checkEffect(ReplicaEffect effect, PartitionConfiguration configuration) {
+    void checkEffect(ReplicaEffect effect, PartitionLeaderAndIsr configuration) {
         switch (effect) {
             case ReplicaEffect.Append append -> {
                 Check.that(configuration.isLeader(), "a replica that is not the leader appends a client's batch");
@@ -51,7 +51,7 @@ final class ReplicaInvariants {
     }
 
     /** Checks how a leader has moved the high watermark since it was at {@code before}. */
-    void checkHighWatermark(long before, PartitionConfiguration configuration) {
+    void checkHighWatermark(long before, PartitionLeaderAndIsr configuration) {
         long now = highWatermark.offset();
         Check.atMost(before, now, "the leader lowers the high watermark");
         if (now > before) {

@@ -18,14 +18,14 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 public final class DynamicConfigService {
-    private final CommandSubmitter controller;
-    private final SettingLimits.OnExcess onExcess;
+    private final MetadataCommandSubmitter controller;
+    private final SettingLimitChecker.OnExcess onExcess;
 
-    public DynamicConfigService(CommandSubmitter controller) {
-        this(controller, SettingLimits.OnExcess.REFUSE);
+    public DynamicConfigService(MetadataCommandSubmitter controller) {
+        this(controller, SettingLimitChecker.OnExcess.REFUSE);
     }
 
-    public DynamicConfigService(CommandSubmitter controller, SettingLimits.OnExcess onExcess) {
+    public DynamicConfigService(MetadataCommandSubmitter controller, SettingLimitChecker.OnExcess onExcess) {
         this.onExcess = onExcess;
         this.controller = controller;
     }
@@ -41,7 +41,8 @@ public final class DynamicConfigService {
         }
         return TopicAdminService.checkSizes("'" + owner.name() + "'", set, removed)
                 .or(() -> refusalOfPolicy(owner, set))
-                .or(() -> SettingLimits.refusal(owner, set).filter(any -> onExcess == SettingLimits.OnExcess.REFUSE))
+                .or(() -> SettingLimitChecker.refusal(owner, set)
+                        .filter(any -> onExcess == SettingLimitChecker.OnExcess.REFUSE))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
                     SettingChange change = SettingChange.of(owner, set, removed);

@@ -1,8 +1,8 @@
 package io.lograft.broker.service;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * failing, because not all clients retry. A client may learn of a new leader before the leader's log is open, or even
  * before that broker knows of the election. Thread-safe.
  */
-public final class LeaderReadinessTracker implements LeaderReadinessGate, PartitionRegistry.Watcher {
+public final class LeaderReadinessTracker implements LeaderReadinessGate, LocalReplicaRegistry.Watcher {
     /** A replica that takes longer may never open, so later requests do not wait for it in the same leader epoch. */
     static final long OPENING_MS_MAX = 2_000;
 
@@ -30,7 +30,7 @@ public final class LeaderReadinessTracker implements LeaderReadinessGate, Partit
     private record Term(PartitionId partition, int leaderEpoch) {}
 
     private final ClusterState state;
-    private final PartitionRegistry registry;
+    private final LocalReplicaRegistry registry;
     private final FreshMetadataBarrier barrier;
     private final EventLoop timers;
 
@@ -38,7 +38,7 @@ public final class LeaderReadinessTracker implements LeaderReadinessGate, Partit
     private final Map<Term, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
 
     private LeaderReadinessTracker(
-            ClusterState state, PartitionRegistry registry, FreshMetadataBarrier barrier, EventLoop timers) {
+            ClusterState state, LocalReplicaRegistry registry, FreshMetadataBarrier barrier, EventLoop timers) {
         this.state = state;
         this.registry = registry;
         this.barrier = barrier;
@@ -47,7 +47,7 @@ public final class LeaderReadinessTracker implements LeaderReadinessGate, Partit
 
     /** Creates the tracker and attaches it to the registry. Must be called before the first replica runs. */
     public static LeaderReadinessTracker attach(
-            ClusterState state, PartitionRegistry registry, FreshMetadataBarrier barrier, EventLoop timers) {
+            ClusterState state, LocalReplicaRegistry registry, FreshMetadataBarrier barrier, EventLoop timers) {
         LeaderReadinessTracker leaders = new LeaderReadinessTracker(state, registry, barrier, timers);
         registry.watch(leaders);
         timers.scheduleEvery(OPENING_MS_MAX, leaders::forgetPastTerms);
@@ -112,7 +112,7 @@ public final class LeaderReadinessTracker implements LeaderReadinessGate, Partit
     }
 
     @Override
-    public void added(PartitionRuntime replica) {
+    public void added(ReplicaRuntime replica) {
         state.image().partition(replica.id()).ifPresent(partition -> {
             Term term = new Term(replica.id(), partition.leaderEpoch());
             CompletableFuture<Void> wait = waits.get(term);
@@ -123,11 +123,11 @@ public final class LeaderReadinessTracker implements LeaderReadinessGate, Partit
     }
 
     @Override
-    public void removed(PartitionRuntime replica) {
+    public void removed(ReplicaRuntime replica) {
         // Its requests wait for the replica that takes its place, or until their time is over.
     }
 
-    private void watch(PartitionRuntime replica, Term term, CompletableFuture<Void> wait) {
+    private void watch(ReplicaRuntime replica, Term term, CompletableFuture<Void> wait) {
         Runnable tryComplete = () -> {
             if (!isOpening(term)) {
                 wait.complete(null);

@@ -2,10 +2,10 @@ package io.lograft.broker.service;
 
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.RemoteLogSpec;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Describes the replicas that run in this broker, whether they lead or follow. Safe for use by several threads. */
 public final class LocalReplicaDescriber {
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final PartitionLeaderLookup leaderLookup;
 
     /** The bounds and the size of a replica's log. */
@@ -45,7 +45,7 @@ public final class LocalReplicaDescriber {
      */
     public record KnownProducers(ErrorCode code, List<KnownProducer> producers) {}
 
-    public LocalReplicaDescriber(PartitionRegistry partitions, PartitionLeaderLookup leaderLookup) {
+    public LocalReplicaDescriber(LocalReplicaRegistry partitions, PartitionLeaderLookup leaderLookup) {
         this.partitions = partitions;
         this.leaderLookup = leaderLookup;
     }
@@ -54,7 +54,7 @@ public final class LocalReplicaDescriber {
     public Optional<Extent> extent(PartitionId id) {
         return partitions
                 .find(id)
-                .map(PartitionRuntime::log)
+                .map(ReplicaRuntime::log)
                 .map(log -> new Extent(log.logStartOffset(), log.logEndOffset(), log.sizeBytes()));
     }
 
@@ -66,7 +66,7 @@ public final class LocalReplicaDescriber {
     /** Returns the uploaded range, or empty if there is no local replica or no manifest. */
     public Optional<Uploaded> uploaded(PartitionId id) {
         return partitions.find(id).flatMap(partition -> {
-            RemoteLogSpec remote = partition.remote().spec();
+            RemoteLogConfigAndRange remote = partition.remote().spec();
             long localStart =
                     Math.max(partition.log().logStartOffset(), partition.log().firstOffset());
             return remote.hasManifest()
@@ -82,8 +82,8 @@ public final class LocalReplicaDescriber {
                 .toList();
     }
 
-    private static Optional<Leader> asLeader(PartitionRuntime partition) {
-        ReplicaReadView view = partition.view();
+    private static Optional<Leader> asLeader(ReplicaRuntime partition) {
+        ReplicaReadBounds view = partition.view();
         if (!view.isLeader()) {
             return Optional.empty();
         }
@@ -103,7 +103,7 @@ public final class LocalReplicaDescriber {
     /** Lists the local replica's producers. The future completes normally, on any thread. */
     public CompletableFuture<KnownProducers> producers(PartitionId id) {
         CompletableFuture<KnownProducers> known = new CompletableFuture<>();
-        Optional<PartitionRuntime> replica = partitions.find(id);
+        Optional<ReplicaRuntime> replica = partitions.find(id);
         if (replica.isEmpty()) {
             known.complete(new KnownProducers(leaderLookup.notLeaderError(id).code(), List.of()));
         } else if (!replica.get().queries().producers(statuses -> known.complete(listed(statuses)))) {

@@ -4,11 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.validation.ProduceCheck;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.TopicWriteBan;
+import io.lograft.broker.validation.ProducedBatchValidator;
+import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
@@ -63,7 +63,7 @@ public final class OffsetPreservingAppender {
 
     /** Appends all batches, or reports the first refusal; the reply comes once, on any thread. */
     public void accept(Request request, Consumer<Outcome> reply) {
-        Optional<PartitionRuntime> found = environment.partitions().find(request.partition());
+        Optional<ReplicaRuntime> found = environment.partitions().find(request.partition());
         if (found.isEmpty()) {
             PartitionLeaderLookup.NotLeaderError notLeader =
                     environment.leaderLookup().notLeaderError(request.partition());
@@ -71,13 +71,13 @@ public final class OffsetPreservingAppender {
                     notLeader.code(), notLeader.message(), notLeader.leader(), notLeader.leaderEpoch())));
             return;
         }
-        PartitionRuntime partition = found.get();
+        ReplicaRuntime partition = found.get();
         if (partition.internalTopic().isPresent()) {
             reply.accept(stopped(
                     ErrorCode.INVALID_REQUEST, partition.internalTopic().get().refusalToWrite(partition.name())));
             return;
         }
-        Optional<TopicWriteBan> ban = partition.produceCheck().rules().ban();
+        Optional<TopicReadOnlyReason> ban = partition.produceCheck().rules().ban();
         if (ban.isPresent()) {
             reply.accept(stopped(ErrorCode.TOPIC_READ_ONLY, ban.get().reason()));
             return;
@@ -88,7 +88,7 @@ public final class OffsetPreservingAppender {
         }
     }
 
-    private static void append(Request request, PartitionRuntime partition, Consumer<Outcome> reply) {
+    private static void append(Request request, ReplicaRuntime partition, Consumer<Outcome> reply) {
         List<RecordBatch> batches = new ArrayList<>();
         Optional<BatchFault> fault = check(request.batches(), batches);
         if (fault.isPresent()) {
@@ -103,7 +103,7 @@ public final class OffsetPreservingAppender {
      * Appends sound batches that follow each other, even to a read-only topic. Calls from one thread keep their order.
      */
     public static void appendChecked(
-            PartitionRuntime partition, List<RecordBatch> batches, Options options, Consumer<Outcome> reply) {
+            ReplicaRuntime partition, List<RecordBatch> batches, Options options, Consumer<Outcome> reply) {
         Replies replies = new Replies(batches.size(), batches.getLast().nextOffset(), reply);
         List<ProduceBatchRequest> works = new ArrayList<>();
         for (RecordBatch batch : batches) {
@@ -132,7 +132,7 @@ public final class OffsetPreservingAppender {
         while (reader.advance()) {
             RecordBatch batch = reader.batch();
             Optional<BatchFault> fault = VALIDATOR.check(batch);
-            fault = fault.isPresent() ? fault : VALIDATOR.checkRecords(batch, ProduceCheck.PLAIN_BYTES_MAX);
+            fault = fault.isPresent() ? fault : VALIDATOR.checkRecords(batch, ProducedBatchValidator.PLAIN_BYTES_MAX);
             if (fault.isPresent()) {
                 return fault;
             }

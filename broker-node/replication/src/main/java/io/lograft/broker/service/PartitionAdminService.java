@@ -1,10 +1,10 @@
 package io.lograft.broker.service;
 
 import io.lograft.broker.service.policy.TopicPolicyGuard;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.BrokerImage;
@@ -39,7 +39,7 @@ public final class PartitionAdminService {
     public static final int TARGETS_MAX = 1_000;
 
     private final ClusterState state;
-    private final CommandSubmitter controller;
+    private final MetadataCommandSubmitter controller;
     private final TopicPolicyGuard policies;
 
     /**
@@ -66,11 +66,11 @@ public final class PartitionAdminService {
     }
 
     /** Hands changes to the controller; names become ids by this broker's own image. */
-    public PartitionAdminService(ClusterState state, CommandSubmitter controller) {
+    public PartitionAdminService(ClusterState state, MetadataCommandSubmitter controller) {
         this(state, controller, TopicPolicyGuard.unconfigured());
     }
 
-    public PartitionAdminService(ClusterState state, CommandSubmitter controller, TopicPolicyGuard policies) {
+    public PartitionAdminService(ClusterState state, MetadataCommandSubmitter controller, TopicPolicyGuard policies) {
         this.policies = policies;
         this.state = state;
         this.controller = controller;
@@ -84,7 +84,7 @@ public final class PartitionAdminService {
     // ---- elections
 
     /** Elects leaders for these partitions of a topic, or for all if {@code numbers} is empty. */
-    public CompletableFuture<Outcome> elect(String topicName, List<Integer> numbers, ElectionKind election) {
+    public CompletableFuture<Outcome> elect(String topicName, List<Integer> numbers, PartitionElectionKind election) {
         Optional<TopicImage> topic = state.image().hostedTopic(topicName);
         if (topic.isEmpty()) {
             return CompletableFuture.completedFuture(Outcome.refused(ErrorCode.UNKNOWN_TOPIC, unknown(topicName)));
@@ -96,7 +96,7 @@ public final class PartitionAdminService {
         List<Integer> wanted = numbers.isEmpty()
                 ? IntStream.range(0, topic.get().partitions().size()).boxed().toList()
                 : numbers;
-        if (election == ElectionKind.UNCLEAN) {
+        if (election == PartitionElectionKind.UNCLEAN) {
             LOG.warn("an operator asks for unclean leaders of topic {}, partitions {}", topicName, wanted);
         }
         List<PartitionId> ids = wanted.stream()

@@ -5,18 +5,18 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.participant.TransactionProtocolVersion;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.transport.BufferedMessageSender;
-import io.lograft.broker.validation.ProduceCheck;
+import io.lograft.broker.validation.ProducedBatchValidator;
 import io.lograft.broker.validation.ProducerRetryDetector;
-import io.lograft.broker.validation.SchemaRules;
 import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.broker.validation.TransactionalBatchCheck;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -50,12 +50,12 @@ public final class ProduceBatchDispatcher {
      * @param schemas used only for topics with schema validation
      */
     public record Environment(
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             PartitionLeaderLookup leaderLookup,
             EventLoopGroup codecs,
-            Supplier<SchemaValidation> schemas) {
+            Supplier<ProduceSchemaValidation> schemas) {
         /** Creates the environment of a broker on which no topic has schema validation. */
-        public Environment(PartitionRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
+        public Environment(LocalReplicaRegistry partitions, PartitionLeaderLookup leaderLookup, EventLoopGroup codecs) {
             this(partitions, leaderLookup, codecs, () -> {
                 throw new IllegalStateException("this broker has no schema registry");
             });
@@ -79,7 +79,7 @@ public final class ProduceBatchDispatcher {
             int clientLeaderEpoch,
             SentSequences sequences,
             Optional<String> producerUser,
-            Optional<TransactionalWrite.Records> transaction) {
+            Optional<TransactionalBatchInfo.Records> transaction) {
         /** A batch of a request without a transactional id. */
         public Batch(
                 PartitionId partition,
@@ -102,7 +102,7 @@ public final class ProduceBatchDispatcher {
                     clientLeaderEpoch,
                     sequences,
                     producerUser,
-                    Optional.of(new TransactionalWrite.Records(transactionalId, flow)));
+                    Optional.of(new TransactionalBatchInfo.Records(transactionalId, flow)));
         }
 
         private Batch with(SentSequences other) {
@@ -120,20 +120,20 @@ public final class ProduceBatchDispatcher {
     private static final BatchFault CLOCK_JUMPED =
             new BatchFault(ErrorCode.BUSY, "the broker's clock has just jumped, so it cannot judge timestamps yet");
 
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final PartitionLeaderLookup leaderLookup;
     private final EventLoop codec;
     private final BufferedMessageSender responses;
     private final ProducerRetryDetector retryDetector = new ProducerRetryDetector();
 
-    private final Supplier<SchemaValidation> schemas;
+    private final Supplier<ProduceSchemaValidation> schemas;
     private final ProduceValidationQueue line;
 
     /** A batch whose frame is sound. */
     private record Arrival(
             Batch batch,
             Optional<Caller> sender,
-            PartitionRuntime partition,
+            ReplicaRuntime partition,
             RecordBatch framed,
             long arrivedNs,
             Reply reply) {}
@@ -160,7 +160,7 @@ public final class ProduceBatchDispatcher {
 
     /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
     public void accept(Batch batch, Optional<Caller> sender, Reply reply) {
-        Optional<PartitionRuntime> found = partitions.find(batch.partition());
+        Optional<ReplicaRuntime> found = partitions.find(batch.partition());
         if (found.isEmpty()) {
             retryDetector.refusedUnread(batch.partition());
             PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(batch.partition());
@@ -170,7 +170,7 @@ public final class ProduceBatchDispatcher {
                     -1);
             return;
         }
-        PartitionRuntime partition = found.get();
+        ReplicaRuntime partition = found.get();
         if (partition.internalTopic().isPresent()) {
             refuse(
                     reply,
@@ -178,7 +178,7 @@ public final class ProduceBatchDispatcher {
                     partition.internalTopic().get().refusalToWrite(partition.name()));
             return;
         }
-        ProduceCheck check = partition.produceCheck();
+        ProducedBatchValidator check = partition.produceCheck();
         BatchVerdict frame = check.checkFrame(batch.bytes());
         if (frame.fault().isPresent()) {
             retryDetector.refusedUnread(batch.partition());
@@ -223,8 +223,8 @@ public final class ProduceBatchDispatcher {
 
     /** Checks the records of a batch, and hands it to its partition. False if it must wait for the registry first. */
     private boolean tryFinish(Arrival arrival, ProduceValidationQueue.SchemaFreshness known) {
-        PartitionRuntime partition = arrival.partition();
-        ProduceCheck check = partition.produceCheck();
+        ReplicaRuntime partition = arrival.partition();
+        ProducedBatchValidator check = partition.produceCheck();
         long wallMs = codec.clock().wallMs();
         RecordBatch framed = check.forAllChecks(arrival.framed());
         BatchVerdict verdict = check.finish(framed, wallMs);
@@ -239,7 +239,7 @@ public final class ProduceBatchDispatcher {
             refuse(arrival.reply(), partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
             return true;
         }
-        SchemaRules rules = check.rules().schemas();
+        TopicSchemaValidationRules rules = check.rules().schemas();
         SchemaViolations faults = rules.checksAnything()
                 ? schemas.get().check(partition.topicPartition().topic(), rules, framed)
                 : SchemaViolations.NONE;
@@ -262,7 +262,7 @@ public final class ProduceBatchDispatcher {
 
     private void submit(Arrival arrival, RecordBatch checked) {
         Batch batch = arrival.batch();
-        PartitionRuntime partition = arrival.partition();
+        ReplicaRuntime partition = arrival.partition();
         Reply reply = arrival.reply();
         SentSequences sequences = assignToUser(checked, batch);
         ProduceBatchRequest work = new ProduceBatchRequest(
@@ -298,9 +298,9 @@ public final class ProduceBatchDispatcher {
         return batch.sequences().sentAs(sentId);
     }
 
-    private void refuse(Reply reply, PartitionRuntime partition, BatchFault fault, List<RecordFault> records) {
+    private void refuse(Reply reply, ReplicaRuntime partition, BatchFault fault, List<RecordFault> records) {
         BatchFault reported = fault.code() == ErrorCode.INVALID_TIMESTAMP
-                ? ProduceCheck.withClock(
+                ? ProducedBatchValidator.withClock(
                         fault, leaderLookup.notLeaderError(partition.id()).leader(), clock())
                 : fault;
         partition.countRefusal(reported.code());

@@ -1,7 +1,7 @@
 package io.lograft.broker.service;
 
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -17,7 +17,7 @@ public final class RecordDeletionService {
     private static final Logger LOG = LoggerFactory.getLogger(RecordDeletionService.class);
 
     private final ClusterState state;
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final PartitionLeaderLookup leaderLookup;
     private final FreshMetadataBarrier barrier;
 
@@ -30,7 +30,7 @@ public final class RecordDeletionService {
 
     public RecordDeletionService(
             ClusterState state,
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             PartitionLeaderLookup leaderLookup,
             FreshMetadataBarrier barrier) {
         this.state = state;
@@ -66,7 +66,7 @@ public final class RecordDeletionService {
     }
 
     private CompletableFuture<Outcome> deleteHere(PartitionId id, long beforeOffset, long timeoutMs) {
-        Optional<PartitionRuntime> partition = partitions.find(id);
+        Optional<ReplicaRuntime> partition = partitions.find(id);
         if (partition.isEmpty()) {
             PartitionLeaderLookup.NotLeaderError notLeader = leaderLookup.notLeaderError(id);
             boolean isStarting = notLeader.leader().equals(Optional.of(state.self()));

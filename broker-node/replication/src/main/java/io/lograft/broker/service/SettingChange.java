@@ -4,7 +4,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.setting.KafkaCompatibilitySettingTable;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -30,7 +30,7 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
             List.of(KafkaCompatibilitySettingTable.FLUSH_MESSAGES, KafkaCompatibilitySettingTable.FLUSH_MS);
 
     private static final List<Setting<?>> SAFEGUARDS =
-            List.of(RemoteSettingTable.REMOTE_STORAGE, TopicSettingTable.READ_ONLY);
+            List.of(RemoteStorageSettingTable.REMOTE_STORAGE, TopicSettingTable.READ_ONLY);
 
     /** Before metadata version 5 the settings for compatibility with Kafka are checked, and then left out. */
     static SettingChange ofTopic(Map<String, String> written, Collection<String> removed, int metadataVersion) {

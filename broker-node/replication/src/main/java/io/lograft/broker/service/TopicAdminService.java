@@ -41,17 +41,24 @@ public final class TopicAdminService {
 
     private static final int SETTINGS_MAX = 100;
 
-    private final CommandSubmitter controller;
+    private final MetadataCommandSubmitter controller;
     private final TopicDefaults defaults;
     private final Supplier<ClusterImage> image;
     private final Map<String, String> newTopicSettings;
-    private final SettingLimits.OnExcess onExcess;
+    private final SettingLimitChecker.OnExcess onExcess;
     private final TopicPolicyGuard policies;
     private final SecureRandom random = new SecureRandom();
 
     /** Creates the service. {@code defaults} supplies the values that a request omits. */
-    public TopicAdminService(CommandSubmitter controller, TopicDefaults defaults, Supplier<ClusterImage> image) {
-        this(controller, defaults, image, Map.of(), SettingLimits.OnExcess.REFUSE, TopicPolicyGuard.unconfigured());
+    public TopicAdminService(
+            MetadataCommandSubmitter controller, TopicDefaults defaults, Supplier<ClusterImage> image) {
+        this(
+                controller,
+                defaults,
+                image,
+                Map.of(),
+                SettingLimitChecker.OnExcess.REFUSE,
+                TopicPolicyGuard.unconfigured());
     }
 
     /**
@@ -59,11 +66,11 @@ public final class TopicAdminService {
      * it.
      */
     public TopicAdminService(
-            CommandSubmitter controller,
+            MetadataCommandSubmitter controller,
             TopicDefaults defaults,
             Supplier<ClusterImage> image,
             Map<String, String> newTopicSettings,
-            SettingLimits.OnExcess onExcess,
+            SettingLimitChecker.OnExcess onExcess,
             TopicPolicyGuard policies) {
         this.policies = policies;
         this.onExcess = onExcess;
@@ -197,8 +204,8 @@ public final class TopicAdminService {
         return (name.length() > TopicNameAndConfigValidator.NAME_CHARS_MAX
                         ? TopicNameAndConfigValidator.checkName(name)
                         : checkSizes("topic '" + name + "'", settings, keys)
-                                .or(() -> SettingLimits.refusalOfTopic(settings)
-                                        .filter(any -> onExcess == SettingLimits.OnExcess.REFUSE)))
+                                .or(() -> SettingLimitChecker.refusalOfTopic(settings)
+                                        .filter(any -> onExcess == SettingLimitChecker.OnExcess.REFUSE)))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> submit(command.get()));
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * commands' futures complete only after a method such as {@link #send} ends the batch. Each instance serves one
  * request, on one thread.
  */
-public final class TopicCommandBatch implements CommandSubmitter {
+public final class TopicCommandBatch implements MetadataCommandSubmitter {
     /** The most partitions that one request may create, as in Kafka. Each costs the brokers files and memory. */
     public static final int NEW_PARTITIONS_MAX = TopicNameAndConfigValidator.PARTITIONS_MAX;
 
@@ -33,11 +33,11 @@ public final class TopicCommandBatch implements CommandSubmitter {
     private record Change(MetadataCommand command, CompletableFuture<MetadataCommandReply> reply) {}
 
     private final ClusterImage image;
-    private final CommandSubmitter controller;
+    private final MetadataCommandSubmitter controller;
     private final List<Change> changes = new ArrayList<>();
 
     /** Creates an empty batch. {@code image} is this broker's metadata when the request arrives. */
-    public TopicCommandBatch(ClusterImage image, CommandSubmitter controller) {
+    public TopicCommandBatch(ClusterImage image, MetadataCommandSubmitter controller) {
         this.image = image;
         this.controller = controller;
     }

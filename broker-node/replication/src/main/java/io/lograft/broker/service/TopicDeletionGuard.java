@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * @param isEnabledHere this broker's own value, which the metadata cannot hold before metadata version 5
  */
 public record TopicDeletionGuard(
-        CommandSubmitter controller, Supplier<ClusterImage> image, BrokerId self, boolean isEnabledHere)
-        implements CommandSubmitter {
+        MetadataCommandSubmitter controller, Supplier<ClusterImage> image, BrokerId self, boolean isEnabledHere)
+        implements MetadataCommandSubmitter {
 
     @Override
     public CompletableFuture<MetadataCommandReply> submit(MetadataCommand command) {
@@ -36,7 +36,7 @@ public record TopicDeletionGuard(
     }
 
     @Override
-    public CommandSubmitter redirectedTo(CommandSubmitter other) {
+    public MetadataCommandSubmitter redirectedTo(MetadataCommandSubmitter other) {
         return new TopicDeletionGuard(other, image, self, isEnabledHere);
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.validation;
 
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.record.BatchRecoder;
 import io.lograft.record.Compression;
@@ -23,11 +23,11 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
 
     private static final Map<Compression, Setting<Integer>> LEVELS = Map.of(
             Compression.GZIP,
-            RecordSettingTable.GZIP_LEVEL,
+            ProducedRecordSettingTable.GZIP_LEVEL,
             Compression.LZ4,
-            RecordSettingTable.LZ4_LEVEL,
+            ProducedRecordSettingTable.LZ4_LEVEL,
             Compression.ZSTD,
-            RecordSettingTable.ZSTD_LEVEL);
+            ProducedRecordSettingTable.ZSTD_LEVEL);
 
     /** Batches keep the codecs of their producers. */
     public static final CompressionRules DEFAULTS = new CompressionRules(Optional.empty(), Map.of());
@@ -53,7 +53,7 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
         merged.putAll(levels);
         LEVELS.forEach((codec, setting) -> setting.ofTopic(topic).ifPresent(level -> merged.put(codec, level)));
         return new CompressionRules(
-                RecordSettingTable.COMPRESSION_TYPE
+                ProducedRecordSettingTable.COMPRESSION_TYPE
                         .ofTopic(topic)
                         .map(CompressionRules::typeOf)
                         .orElse(type),

@@ -1,6 +1,6 @@
 package io.lograft.broker.validation;
 
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,10 +18,10 @@ public record ProduceRules(
         CompressionRules compression,
         TimestampRules timestamps,
         boolean areKeysNeeded,
-        Optional<TopicWriteBan> ban,
-        SchemaRules schemas) {
+        Optional<TopicReadOnlyReason> ban,
+        TopicSchemaValidationRules schemas) {
     /** No batch is larger. The metadata of an earlier version may hold a greater setting. */
-    public static final int BATCH_BYTES_LIMIT = RecordSettingTable.BATCH_BYTES_LIMIT;
+    public static final int BATCH_BYTES_LIMIT = ProducedRecordSettingTable.BATCH_BYTES_LIMIT;
 
     public ProduceRules {
         batchBytesMax = Math.min(batchBytesMax, BATCH_BYTES_LIMIT);
@@ -31,7 +31,7 @@ public record ProduceRules(
 
     /** Creates rules for a writable topic that allows records without a key. */
     public ProduceRules(int batchBytesMax, CompressionRules compression, TimestampRules timestamps) {
-        this(batchBytesMax, compression, timestamps, false, Optional.empty(), SchemaRules.NONE);
+        this(batchBytesMax, compression, timestamps, false, Optional.empty(), TopicSchemaValidationRules.NONE);
     }
 
     /** Returns a copy that requires keys, for a compacted topic. */
@@ -40,7 +40,7 @@ public record ProduceRules(
     }
 
     /** Returns a copy with this write ban, or with none if it is empty. */
-    public ProduceRules withWriteBan(Optional<TopicWriteBan> other) {
+    public ProduceRules withWriteBan(Optional<TopicReadOnlyReason> other) {
         return new ProduceRules(batchBytesMax, compression, timestamps, areKeysNeeded, other, schemas);
     }
 
@@ -56,11 +56,11 @@ public record ProduceRules(
      */
     public ProduceRules with(Map<String, String> topic, boolean isAppendTime) {
         return new ProduceRules(
-                RecordSettingTable.MESSAGE_BYTES_MAX.ofTopic(topic).orElse(batchBytesMax),
+                ProducedRecordSettingTable.MESSAGE_BYTES_MAX.ofTopic(topic).orElse(batchBytesMax),
                 compression.with(topic),
                 isAppendTime ? TimestampRules.ANY : timestamps.with(topic),
                 false,
                 Optional.empty(),
-                SchemaRules.of(topic));
+                TopicSchemaValidationRules.of(topic));
     }
 }

@@ -6,7 +6,7 @@ import io.lograft.record.RecordFault;
 import java.util.List;
 
 /**
- * The records of a batch that break its topic's {@link SchemaRules}.
+ * The records of a batch that break its topic's {@link TopicSchemaValidationRules}.
  *
  * @param named the first {@link RecordFault#NAMED_MAX} violations
  * @param mayBeOutdated true if one of the records may pass once this broker has read the registry's newest changes

@@ -1,6 +1,6 @@
 package io.lograft.broker.validation;
 
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import java.util.Map;
 
 /**
@@ -18,15 +18,15 @@ public record TimestampRules(long beforeMaxMs, long afterMaxMs) {
 
     /** Throws IllegalArgumentException for a negative time. */
     public TimestampRules {
-        RecordSettingTable.TIMESTAMP_BEFORE_MAX.require(beforeMaxMs);
-        RecordSettingTable.TIMESTAMP_AFTER_MAX.require(afterMaxMs);
+        ProducedRecordSettingTable.TIMESTAMP_BEFORE_MAX.require(beforeMaxMs);
+        ProducedRecordSettingTable.TIMESTAMP_AFTER_MAX.require(afterMaxMs);
     }
 
     /** Returns these rules with a topic's overrides, which the quorum has already validated. */
     TimestampRules with(Map<String, String> topic) {
         return new TimestampRules(
-                RecordSettingTable.TIMESTAMP_BEFORE_MAX.ofTopic(topic).orElse(beforeMaxMs),
-                RecordSettingTable.TIMESTAMP_AFTER_MAX.ofTopic(topic).orElse(afterMaxMs));
+                ProducedRecordSettingTable.TIMESTAMP_BEFORE_MAX.ofTopic(topic).orElse(beforeMaxMs),
+                ProducedRecordSettingTable.TIMESTAMP_AFTER_MAX.ofTopic(topic).orElse(afterMaxMs));
     }
 
     /** The earliest timestamp allowed now. */

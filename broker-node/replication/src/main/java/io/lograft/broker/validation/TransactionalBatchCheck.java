@@ -1,8 +1,8 @@
 package io.lograft.broker.validation;
 
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.participant.TransactionalProducerIds;
-import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
@@ -20,7 +20,7 @@ public final class TransactionalBatchCheck {
      * @param transaction the request's transactional id, which only a transactional batch needs
      */
     public static Optional<BatchFault> check(
-            BatchHeader header, Optional<TransactionalWrite.Records> transaction, boolean isAcksAll) {
+            BatchHeader header, Optional<TransactionalBatchInfo.Records> transaction, boolean isAcksAll) {
         boolean hasTransactionalProducer = TransactionalProducerIds.isTransactional(header.producerId());
         if (!header.isTransactional()) {
             return hasTransactionalProducer

@@ -3,7 +3,7 @@ package io.lograft.broker.vitals;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.host.LockedLogDirectory;
-import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.proto.v1.BrokerVitals;
 import java.util.List;
 
@@ -59,7 +59,7 @@ public final class BrokerHealthSampler {
 
         BrokerVitals.Builder vitals = BrokerVitals.newBuilder();
         for (LockedLogDirectory storage : storages.usable()) {
-            DiskTimer.Reading disk = storage.timing();
+            DiskOperationTimer.Reading disk = storage.timing();
             vitals.addDisksBuilder()
                     .setDirectoryId(storage.directoryId().toString())
                     .setPath(storage.toString())

@@ -6,7 +6,7 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -58,7 +58,7 @@ class ReplicaSpecFactoryTest {
         assertThat(ReplicaSpecFactory.joining(moving(1_000, 1, 2)).bytesPerSecond())
                 .isEqualTo(1_000);
         assertThat(ReplicaSpecFactory.joining(moving(1_000, 2, 3)).replicas()).containsExactly(id(4));
-        assertThat(ReplicaSpecFactory.joining(moving(0, 1, 2))).isEqualTo(ReplicaSpec.Joining.NONE);
+        assertThat(ReplicaSpecFactory.joining(moving(0, 1, 2))).isEqualTo(DesiredReplicaState.Joining.NONE);
     }
 
     /** From replicas 1 and 2 to 3 and 4. */

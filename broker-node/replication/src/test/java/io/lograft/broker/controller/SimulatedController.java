@@ -23,7 +23,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeInfo,
     private static final ControllerSettings SETTINGS =
             ControllerSettings.of(LivenessSettings.of(3_000, 300), new PreferredLeaderSettings(true, 2_000, 1_500));
 
-    private final Optional<Quorum> quorum;
+    private final Optional<MetadataQuorumAccess> quorum;
     private final BrokerSession session;
     private final ControllerRuntime runtime;
     private final ControllerServiceApi service;
@@ -33,7 +33,11 @@ public final class SimulatedController implements ControllerServiceApi.NodeInfo,
      * {@link UnreadHeartbeatBarrier}.
      */
     public SimulatedController(
-            BrokerSession session, EventLoop loop, Executor afterArrived, PeerChannels peers, Optional<Quorum> quorum) {
+            BrokerSession session,
+            EventLoop loop,
+            Executor afterArrived,
+            PeerChannels peers,
+            Optional<MetadataQuorumAccess> quorum) {
         this.quorum = quorum;
         this.session = session;
         BrokerId self = session.registration().id();
@@ -72,7 +76,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeInfo,
     }
 
     @Override
-    public Optional<Quorum> quorum() {
+    public Optional<MetadataQuorumAccess> quorum() {
         return quorum;
     }
 

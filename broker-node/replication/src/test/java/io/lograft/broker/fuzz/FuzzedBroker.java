@@ -11,27 +11,27 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
@@ -85,8 +85,8 @@ public final class FuzzedBroker implements AutoCloseable {
     private static final FaultyFileStore DISK = disk();
 
     private final FuzzedLoop loop = new FuzzedLoop();
-    private final ReadBuffers buffers = new ReadBuffers(2 << 20);
-    private final PartitionRegistry registry = new PartitionRegistry();
+    private final FetchBufferPool buffers = new FetchBufferPool(2 << 20);
+    private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private final ReplicationServer followers = new ReplicationServer(() -> CLUSTER, registry);
     private final BlockingTaskPool storage = new BlockingTaskPool("storage", 1, loop::broke);
 
@@ -104,13 +104,14 @@ public final class FuzzedBroker implements AutoCloseable {
                 registry,
                 new ReplicaDependencies(
                         followers,
-                        new LeaderConnections(loop(), NOBODY, registry, ReplicateRequest.Hello::getDefaultInstance),
+                        new FollowerToLeaderStreams(
+                                loop(), NOBODY, registry, ReplicateRequest.Hello::getDefaultInstance),
                         // A replica that stops for good is a promised outcome.
                         new UnansweredProposals(reason -> {}),
                         DiskThreads.sharing(Runnable::run),
                         // Nothing that comes by the network is a fault of the disk.
                         new CollectedFailures(this::diskFailed),
-                        new DiskBudget(),
+                        new DiskSpaceBudget(),
                         BrokerMetrics.NONE,
                         coordinators));
         loop.await(host.recover(LogConfig.DEFAULTS));
@@ -135,7 +136,7 @@ public final class FuzzedBroker implements AutoCloseable {
     /** The other broker leads {@link #LED} in this epoch, and has accepted this one as its follower with all its records. */
     public void follow(int leaderEpoch) {
         elect(OTHER, leaderEpoch, true);
-        PartitionRuntime follower = registry.find(LED).orElseThrow();
+        ReplicaRuntime follower = registry.find(LED).orElseThrow();
         long endOffset = follower.log().logEndOffset();
         follower.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, 1));
         follower.deliver(new ReplicaEvent.FollowingReceived(
@@ -144,7 +145,7 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     private void elect(BrokerId leader, int leaderEpoch, boolean isOtherInSync) {
-        PartitionConfiguration configuration = new PartitionConfiguration(
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 SELF,
                 BROKER_EPOCH,
                 Optional.of(leader),
@@ -156,7 +157,8 @@ public final class FuzzedBroker implements AutoCloseable {
                 -1);
         BareHost.configure(
                 host,
-                new ReplicaSpec(LED, name(LED), LogConfig.DEFAULTS, ProduceRules.of(BATCH_BYTES_MAX), configuration));
+                new DesiredReplicaState(
+                        LED, name(LED), LogConfig.DEFAULTS, ProduceRules.of(BATCH_BYTES_MAX), configuration));
         settle();
     }
 
@@ -167,10 +169,10 @@ public final class FuzzedBroker implements AutoCloseable {
 
     /** The partition that is led here checks batches by these rules from now on. */
     public void checkBy(ProduceRules rules) {
-        PartitionConfiguration configuration = spec(LED, SELF).configuration();
+        PartitionLeaderAndIsr configuration = spec(LED, SELF).configuration();
         registry.find(LED)
                 .orElseThrow()
-                .configure(new ReplicaSpec(LED, name(LED), LogConfig.DEFAULTS, rules, configuration));
+                .configure(new DesiredReplicaState(LED, name(LED), LogConfig.DEFAULTS, rules, configuration));
         settle();
     }
 
@@ -227,8 +229,8 @@ public final class FuzzedBroker implements AutoCloseable {
         return new TopicPartition(id.equals(OFFSETS) ? InternalTopic.OFFSETS.topicName() : NAME, id.partition());
     }
 
-    private static ReplicaSpec spec(PartitionId id, BrokerId leader) {
-        PartitionConfiguration configuration = new PartitionConfiguration(
+    private static DesiredReplicaState spec(PartitionId id, BrokerId leader) {
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 SELF,
                 BROKER_EPOCH,
                 Optional.of(leader),
@@ -238,29 +240,29 @@ public final class FuzzedBroker implements AutoCloseable {
                 1,
                 FlushMode.COMMIT,
                 -1);
-        return new ReplicaSpec(
+        return new DesiredReplicaState(
                 id,
                 name(id),
                 LogConfig.DEFAULTS,
                 ProduceRules.of(BATCH_BYTES_MAX),
                 configuration,
-                ReplicaSpec.Joining.NONE,
+                DesiredReplicaState.Joining.NONE,
                 id.equals(TRANSACTIONS) || id.equals(OFFSETS));
     }
 
-    private static PartitionConfiguration.Member member(BrokerId id, boolean isInSync) {
-        return new PartitionConfiguration.Member(id, BROKER_EPOCH, isInSync, false, true);
+    private static PartitionLeaderAndIsr.Member member(BrokerId id, boolean isInSync) {
+        return new PartitionLeaderAndIsr.Member(id, BROKER_EPOCH, isInSync, false, true);
     }
 
     /** The replicas. */
-    public PartitionRegistry registry() {
+    public LocalReplicaRegistry registry() {
         return registry;
     }
 
     /** Reads the replicas from this source, and takes every leadership for confirmed. */
-    public PartitionReader reader(PartitionLeaderLookup leaderLookup, FetchBatchSource source) {
+    public PartitionFetchCursorFactory reader(PartitionLeaderLookup leaderLookup, FetchBatchSource source) {
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        return new PartitionReader(
+        return new PartitionFetchCursorFactory(
                 registry,
                 leaderLookup,
                 new FetchOffsetValidator(leaderLookup, barrier),
@@ -270,7 +272,7 @@ public final class FuzzedBroker implements AutoCloseable {
     }
 
     /** The memory of all its readers. */
-    public ReadBuffers buffers() {
+    public FetchBufferPool buffers() {
         return buffers;
     }
 
@@ -295,7 +297,7 @@ public final class FuzzedBroker implements AutoCloseable {
 
     /** Fails unless each log can be read from end to end, and holds what is known to be committed. */
     public void checkLogs() {
-        for (PartitionRuntime partition : registry.all()) {
+        for (ReplicaRuntime partition : registry.all()) {
             PartitionLog log = partition.log();
             long offset = log.logStartOffset();
             FuzzChecks.check(offset >= 0, partition.name() + " starts at " + offset);

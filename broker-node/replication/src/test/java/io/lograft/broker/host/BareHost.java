@@ -4,7 +4,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ public final class BareHost {
     }
 
     /** Opens the replica unless it runs. */
-    public static void configure(DirectoryReplicaHost host, ReplicaSpec spec) {
+    public static void configure(DirectoryReplicaHost host, DesiredReplicaState spec) {
         host.replica(spec.id()).orElseGet(() -> host.open(spec).join()).configure(spec);
     }
 

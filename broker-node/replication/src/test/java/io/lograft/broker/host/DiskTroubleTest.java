@@ -7,16 +7,16 @@ import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
-import io.lograft.broker.replica.PartitionConfiguration;
-import io.lograft.broker.replica.PartitionConfiguration.Member;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -110,8 +110,8 @@ final class DiskTroubleTest {
         assertThat(runtime(1).log().flushedOffset()).isEqualTo(2);
     }
 
-    static ReplicaSpec withLog(ReplicaSpec spec, LogConfig log) {
-        return new ReplicaSpec(spec.id(), spec.name(), log, spec.produce(), spec.configuration());
+    static DesiredReplicaState withLog(DesiredReplicaState spec, LogConfig log) {
+        return new DesiredReplicaState(spec.id(), spec.name(), log, spec.produce(), spec.configuration());
     }
 
     @Test
@@ -163,7 +163,7 @@ final class DiskTroubleTest {
         BrokerId other = new BrokerId(2);
         broker.configure(ledBy(other, 10));
         runtime(0).deliver(new ReplicaEvent.LeaderStreamOpened(other, ReplicationStreamKind.IN_SYNC, 1));
-        long number = new PartitionRegistry().firstFollowNumber(id(0));
+        long number = new LocalReplicaRegistry().firstFollowNumber(id(0));
         // The leader asks it to drop a committed record.
         runtime(0).deliver(new ReplicaEvent.FollowingReceived(1, 10, number, 0, false, 0, null, 0));
         broker.pass(0);
@@ -175,17 +175,17 @@ final class DiskTroubleTest {
         assertThat(broker.requests).isEqualTo(failures);
     }
 
-    static ReplicaSpec ledBy(BrokerId leader, int epoch) {
-        ReplicaSpec first = spec(0, FlushMode.COMMIT);
+    static DesiredReplicaState ledBy(BrokerId leader, int epoch) {
+        DesiredReplicaState first = spec(0, FlushMode.COMMIT);
         List<Member> members = List.of(
                 new Member(SELF, HostFixture.BROKER_EPOCH, true, false, true),
                 new Member(new BrokerId(2), 1, true, false, true));
-        return new ReplicaSpec(
+        return new DesiredReplicaState(
                 first.id(),
                 first.name(),
                 first.log(),
                 first.produce(),
-                new PartitionConfiguration(
+                new PartitionLeaderAndIsr(
                         SELF,
                         HostFixture.BROKER_EPOCH,
                         Optional.of(leader),
@@ -231,7 +231,7 @@ final class DiskTroubleTest {
         return ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
     }
 
-    private PartitionRuntime runtime(int partition) {
+    private ReplicaRuntime runtime(int partition) {
         return broker.registry.find(id(partition)).orElseThrow();
     }
 
@@ -240,9 +240,9 @@ final class DiskTroubleTest {
     }
 
     /** Returns the replica's spec for the next leader epoch, with this broker as the leader. */
-    static ReplicaSpec inNextEpoch(ReplicaSpec spec) {
-        PartitionConfiguration old = spec.configuration();
-        PartitionConfiguration next = new PartitionConfiguration(
+    static DesiredReplicaState inNextEpoch(DesiredReplicaState spec) {
+        PartitionLeaderAndIsr old = spec.configuration();
+        PartitionLeaderAndIsr next = new PartitionLeaderAndIsr(
                 old.self(),
                 old.selfBrokerEpoch(),
                 Optional.of(SELF),
@@ -252,12 +252,12 @@ final class DiskTroubleTest {
                 old.minimum(),
                 old.flushMode(),
                 old.lastUncleanEpoch());
-        return new ReplicaSpec(spec.id(), spec.name(), spec.log(), spec.produce(), next);
+        return new DesiredReplicaState(spec.id(), spec.name(), spec.log(), spec.produce(), next);
     }
 
     /** Led by this broker alone in the set; another is eligible and could take over. */
-    static ReplicaSpec spec(int partition, FlushMode flushMode) {
-        PartitionConfiguration configuration = new PartitionConfiguration(
+    static DesiredReplicaState spec(int partition, FlushMode flushMode) {
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 SELF,
                 7,
                 Optional.of(SELF),
@@ -267,7 +267,7 @@ final class DiskTroubleTest {
                 1,
                 flushMode,
                 -1);
-        return new ReplicaSpec(
+        return new DesiredReplicaState(
                 id(partition),
                 new TopicPartition("orders", partition),
                 LogConfig.DEFAULTS,

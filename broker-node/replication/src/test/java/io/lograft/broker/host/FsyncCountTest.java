@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
@@ -24,7 +24,7 @@ final class FsyncCountTest {
 
     private final HostFixture broker = new HostFixture();
     private final FaultyFileStore disk = broker.first.files;
-    private final List<ReplicaSpec> specs = new ArrayList<>();
+    private final List<DesiredReplicaState> specs = new ArrayList<>();
     private final List<ProduceOutcome> outcomes = new ArrayList<>();
 
     @Test
@@ -132,7 +132,7 @@ final class FsyncCountTest {
     }
 
     private void writeToAll() {
-        for (ReplicaSpec spec : specs) {
+        for (DesiredReplicaState spec : specs) {
             BatchBuilder builder = new BatchBuilder(1 << 10);
             builder.append(1_000, null, new byte[1]);
             ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));

@@ -1,11 +1,11 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
-import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.ForwardingStore;
@@ -13,17 +13,17 @@ import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaSettings;
-import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
-import io.lograft.broker.replica.runtime.JournalDriver;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.JournalFlushBatcher;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionSchedule;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
@@ -53,7 +53,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
-final class HostFixture implements ControllerLink, ReplicaControllerPort {
+final class HostFixture implements LogDirectoryControllerLink, ReplicaControllerPort {
     static final DirectoryReplicaHost.Settings SETTINGS = settings(() -> true);
     static final BrokerId SELF = new BrokerId(1);
     static final long BROKER_EPOCH = 5;
@@ -75,7 +75,7 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
     ClusterImage image = ClusterImage.empty();
     boolean allowsJournal = true;
     EventLoop metadataLoop;
-    PartitionRegistry registry;
+    LocalReplicaRegistry registry;
     ReplicationServer followers;
     LogDirectoryRegistry hosts;
     HostedReplicas replicas;
@@ -84,7 +84,7 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
     /** A disk in memory that denies access to some paths. */
     static final class TestDisk implements ConfiguredLogDirectory {
         final FaultyFileStore files = new FaultyFileStore();
-        DiskTimer timer = new DiskTimer(() -> 0);
+        DiskOperationTimer timer = new DiskOperationTimer(() -> 0);
         final DirectoryId id;
         Predicate<String> isDenied = path -> false;
 
@@ -93,7 +93,7 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
         }
 
         @Override
-        public DiskTimer timer() {
+        public DiskOperationTimer timer() {
             return timer;
         }
 
@@ -154,7 +154,7 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
         EventLoop loop = threads.loop("metadata", world.clock());
         metadataLoop = loop;
         LockedLogDirectories storages = LockedLogDirectories.open(SELF, List.of(first, second));
-        registry = new PartitionRegistry();
+        registry = new LocalReplicaRegistry();
         followers = new ReplicationServer(() -> "cluster", registry);
         hosts = new LogDirectoryRegistry(loop, storages, fatal::add);
         replicas = new HostedReplicas(this, loop, hosts, name -> StateMachineInterceptor.none());
@@ -167,7 +167,7 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
 
             ReplicaDependencies dependencies = new ReplicaDependencies(
                     followers,
-                    new LeaderConnections(
+                    new FollowerToLeaderStreams(
                             loop,
                             new PeerChannels(null, peer -> Optional.empty()),
                             registry,
@@ -175,7 +175,7 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
                     this,
                     DiskThreads.start(threads, 2),
                     replicas.failuresOf(storage.directoryId()),
-                    new DiskBudget(),
+                    new DiskSpaceBudget(),
                     BrokerMetrics.NONE,
                     new TransactionCoordinatorPort());
             hosts.add(new LogDirectoryRegistry.Host(
@@ -193,7 +193,7 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
                 ReplicaSettings.DEFAULT.withReadsFromFollowers(),
                 2,
                 new RetentionSchedule(300_000, () -> true),
-                new JournalDriver.Settings(new JournalConfig(1 << 20), allowsJournal));
+                new JournalFlushBatcher.Settings(new JournalConfig(1 << 20), allowsJournal));
     }
 
     void pass(long ms) {
@@ -212,17 +212,17 @@ final class HostFixture implements ControllerLink, ReplicaControllerPort {
     }
 
     /** The metadata want the replica in the first directory. */
-    void configure(ReplicaSpec spec) {
+    void configure(DesiredReplicaState spec) {
         replicas.configure(spec, first.id);
         pass(0);
     }
 
-    void remove(ReplicaSpec spec) {
+    void remove(DesiredReplicaState spec) {
         replicas.remove(spec.id(), spec.name());
         pass(0);
     }
 
-    PartitionRuntime running(ReplicaSpec spec) {
+    ReplicaRuntime running(DesiredReplicaState spec) {
         return registry.find(spec.id()).orElseThrow();
     }
 

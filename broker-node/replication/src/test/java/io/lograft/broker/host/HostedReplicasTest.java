@@ -6,20 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
-import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileDeletionTask;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
@@ -53,9 +53,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lives of replicas, with the files that they leave. */
 final class HostedReplicasTest {
-    private static final ReplicaSpec OLD = spec("orders", 1, HostFixture.BROKER_EPOCH, true);
-    private static final ReplicaSpec NEW = spec("orders", 2, HostFixture.BROKER_EPOCH, true);
-    private static final ReplicaSpec OTHER = spec("other", 3, HostFixture.BROKER_EPOCH, true);
+    private static final DesiredReplicaState OLD = spec("orders", 1, HostFixture.BROKER_EPOCH, true);
+    private static final DesiredReplicaState NEW = spec("orders", 2, HostFixture.BROKER_EPOCH, true);
+    private static final DesiredReplicaState OTHER = spec("other", 3, HostFixture.BROKER_EPOCH, true);
     private static final String SET_ASIDE = "orders-0." + OLD.id().topic() + "-damaged";
     private static final String KEPT = "orders-0." + OLD.id().topic() + ".1-kept";
     private static final long RETRY_MS = 5_000;
@@ -63,18 +63,18 @@ final class HostedReplicasTest {
     private final HostFixture broker = new HostFixture();
     private final FaultyFileStore files = broker.first.files;
 
-    private static ReplicaSpec spec(String topic, int topicId, long brokerEpoch, boolean isInSync) {
-        PartitionConfiguration leaderless = new PartitionConfiguration(
+    private static DesiredReplicaState spec(String topic, int topicId, long brokerEpoch, boolean isInSync) {
+        PartitionLeaderAndIsr leaderless = new PartitionLeaderAndIsr(
                 HostFixture.SELF,
                 brokerEpoch,
                 Optional.empty(),
                 0,
                 0,
-                List.of(new PartitionConfiguration.Member(HostFixture.SELF, brokerEpoch, isInSync, false, true)),
+                List.of(new PartitionLeaderAndIsr.Member(HostFixture.SELF, brokerEpoch, isInSync, false, true)),
                 1,
                 FlushMode.COMMIT,
                 -1);
-        return new ReplicaSpec(
+        return new DesiredReplicaState(
                 new PartitionId(new TopicId(1, topicId), 0),
                 new TopicPartition(topic, 0),
                 LogConfig.DEFAULTS,
@@ -93,7 +93,7 @@ final class HostedReplicasTest {
 
     @Test
     void aGivenUpReplicaIsReplacedOnceItIsInNeitherSetUnderALaterRegistration() {
-        PartitionRuntime damaged = broker.running(OLD);
+        ReplicaRuntime damaged = broker.running(OLD);
         broker.held.add("partition-0");
         damage(true);
         broker.configure(spec("orders", 1, 5, false));
@@ -104,7 +104,7 @@ final class HostedReplicasTest {
         assertThat(broker.running(OLD)).isSameAs(damaged);
 
         broker.configure(spec("orders", 1, 9, false));
-        PartitionRuntime fresh = broker.running(OLD);
+        ReplicaRuntime fresh = broker.running(OLD);
         assertThat(fresh.log().logEndOffset()).isZero();
         broker.configure(spec("orders", 1, 12, false));
         assertThat(broker.running(OLD)).isSameAs(fresh);
@@ -310,8 +310,8 @@ final class HostedReplicasTest {
 
     /** Returns the number of the Follow that the leader has accepted. */
     private long follow(long startOffset, boolean startsOver) {
-        long number = new PartitionRegistry().firstFollowNumber(OLD.id());
-        PartitionRuntime follower = broker.running(OLD);
+        long number = new LocalReplicaRegistry().firstFollowNumber(OLD.id());
+        ReplicaRuntime follower = broker.running(OLD);
         follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), ReplicationStreamKind.CATCH_UP, 1));
         follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, startOffset, startsOver, 0, null, 0));
         return number;
@@ -328,26 +328,26 @@ final class HostedReplicasTest {
     }
 
     /** The leader does not answer by itself. */
-    private static ReplicaSpec behindALeader(boolean isInSync) {
+    private static DesiredReplicaState behindALeader(boolean isInSync) {
         return behindALeader(isInSync, -1);
     }
 
-    private static ReplicaSpec behindALeader(boolean isInSync, int lastUncleanEpoch) {
+    private static DesiredReplicaState behindALeader(boolean isInSync, int lastUncleanEpoch) {
         BrokerId leader = new BrokerId(2);
-        PartitionConfiguration configuration = new PartitionConfiguration(
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 HostFixture.SELF,
                 HostFixture.BROKER_EPOCH,
                 Optional.of(leader),
                 1,
                 isInSync ? 2 : 1,
                 List.of(
-                        new PartitionConfiguration.Member(
+                        new PartitionLeaderAndIsr.Member(
                                 HostFixture.SELF, HostFixture.BROKER_EPOCH, isInSync, false, true),
-                        new PartitionConfiguration.Member(leader, 1, true, false, true)),
+                        new PartitionLeaderAndIsr.Member(leader, 1, true, false, true)),
                 1,
                 FlushMode.COMMIT,
                 lastUncleanEpoch);
-        return new ReplicaSpec(OLD.id(), OLD.name(), OLD.log(), OLD.produce(), configuration);
+        return new DesiredReplicaState(OLD.id(), OLD.name(), OLD.log(), OLD.produce(), configuration);
     }
 
     @Test
@@ -600,7 +600,7 @@ final class HostedReplicasTest {
 
     @Test
     void aReplicaRunsUnderANewNameOnlyAfterItHasStoppedUnderTheOld() throws IOException {
-        ReplicaSpec renamed = spec("before", 1, HostFixture.BROKER_EPOCH, true);
+        DesiredReplicaState renamed = spec("before", 1, HostFixture.BROKER_EPOCH, true);
         broker.held.add("partition-0");
         broker.remove(OLD);
         broker.configure(renamed);
@@ -632,7 +632,7 @@ final class HostedReplicasTest {
         broker.configure(NEW);
         broker.configure(sealed(OLD));
         appendTwoSegments(broker.running(NEW).log());
-        PartitionRuntime deleted = broker.registry.findHosted(OLD.id()).orElseThrow();
+        ReplicaRuntime deleted = broker.registry.findHosted(OLD.id()).orElseThrow();
         try (DirectoryMoveScheduler moves = new DirectoryMoveScheduler(
                 broker, broker.metadataLoop, broker.hosts, broker.replicas, Runnable::run, Long.MAX_VALUE)) {
             moves.move(OLD.name(), broker.second.id.toString());
@@ -647,18 +647,18 @@ final class HostedReplicasTest {
 
     // ---- another name
 
-    private static ReplicaSpec sealed(ReplicaSpec replica) {
+    private static DesiredReplicaState sealed(DesiredReplicaState replica) {
         TopicId id = replica.id().topic();
         return spec(SealedNames.of(replica.name().topic(), id), (int) id.low(), HostFixture.BROKER_EPOCH, true);
     }
 
-    private void assertRuns(ReplicaSpec replica, long endOffset) {
-        PartitionRuntime runtime = broker.registry.findHosted(replica.id()).orElseThrow();
+    private void assertRuns(DesiredReplicaState replica, long endOffset) {
+        ReplicaRuntime runtime = broker.registry.findHosted(replica.id()).orElseThrow();
         assertThat(runtime.topicPartition()).isEqualTo(replica.name());
         assertThat(runtime.log().logEndOffset()).isEqualTo(endOffset);
     }
 
-    private void admit(ReplicaSpec one, ReplicaSpec other) {
+    private void admit(DesiredReplicaState one, DesiredReplicaState other) {
         broker.replicas.removeUnknown(Map.of(one.id(), broker.first.id, other.id(), broker.first.id));
     }
 
@@ -682,8 +682,8 @@ final class HostedReplicasTest {
 
     @Test
     void twoReplicasExchangeTheirNames() {
-        ReplicaSpec first = spec("other", 1, HostFixture.BROKER_EPOCH, true);
-        ReplicaSpec second = spec("orders", 3, HostFixture.BROKER_EPOCH, true);
+        DesiredReplicaState first = spec("other", 1, HostFixture.BROKER_EPOCH, true);
+        DesiredReplicaState second = spec("orders", 3, HostFixture.BROKER_EPOCH, true);
         broker.configure(OTHER);
         broker.configure(first);
         broker.configure(second);
@@ -829,7 +829,7 @@ final class HostedReplicasTest {
         assertThat(found.resultNow().logs()).hasSize(2);
     }
 
-    private void createInMetadata(ReplicaSpec spec) {
+    private void createInMetadata(DesiredReplicaState spec) {
         broker.carryOut(new MetadataCommand.FormCluster("cluster", 1));
         broker.carryOut(new MetadataCommand.RegisterBroker(
                 HostFixture.SELF,
@@ -873,7 +873,7 @@ final class HostedReplicasTest {
         broker.pass(RETRY_MS);
     }
 
-    private boolean awaitsPurge(ReplicaSpec replica) {
+    private boolean awaitsPurge(DesiredReplicaState replica) {
         return files.exists(replica.name() + "." + replica.id().topic() + "-delete");
     }
 
@@ -884,7 +884,7 @@ final class HostedReplicasTest {
             builder.append(1_000, null, new byte[900]);
             log.appendAsLeader(ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE))), 0, 1_000);
         }
-        FlushRound round = log.beginFlush();
+        PartitionFlushRound round = log.beginFlush();
         round.run();
         log.completeFlush(round);
     }

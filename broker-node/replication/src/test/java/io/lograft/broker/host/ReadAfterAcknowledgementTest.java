@@ -3,9 +3,9 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
@@ -22,9 +22,9 @@ final class ReadAfterAcknowledgementTest {
     void aRecordIsReadableAtTheMomentOfItsAcknowledgement() throws IOException {
         HostFixture broker = new HostFixture();
         broker.start();
-        ReplicaSpec spec = DiskTroubleTest.spec(0, FlushMode.COMMIT);
+        DesiredReplicaState spec = DiskTroubleTest.spec(0, FlushMode.COMMIT);
         broker.configure(spec);
-        PartitionRuntime partition = broker.running(spec);
+        ReplicaRuntime partition = broker.running(spec);
         BatchBuilder builder = new BatchBuilder(1 << 10);
         builder.append(1_000, null, new byte[1]);
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));

@@ -2,7 +2,7 @@ package io.lograft.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.model.FlushMode;
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +18,7 @@ final class SlowCreationTest {
     private static final long HEARTBEAT_MS = 500;
 
     private final HostFixture broker = new HostFixture();
-    private final List<ReplicaSpec> specs = IntStream.range(0, PARTITIONS)
+    private final List<DesiredReplicaState> specs = IntStream.range(0, PARTITIONS)
             .mapToObj(partition -> DiskTroubleTest.spec(partition, FlushMode.COMMIT))
             .toList();
     private final AtomicInteger heartbeats = new AtomicInteger();

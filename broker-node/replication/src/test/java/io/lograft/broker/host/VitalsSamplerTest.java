@@ -3,7 +3,7 @@ package io.lograft.broker.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transport.PeerChannels;
@@ -27,7 +27,7 @@ final class VitalsSamplerTest {
 
     @BeforeEach
     void start() throws IOException {
-        disk.timer = new DiskTimer(world::nowMs);
+        disk.timer = new DiskOperationTimer(world::nowMs);
         SimThreads threads = new SimThreads(world, held::contains);
         EventLoop loop = threads.loop("metadata", world.clock());
         PeerReachabilityMonitor links =
@@ -58,7 +58,7 @@ final class VitalsSamplerTest {
 
     @Test
     void aHungFsyncAndASilentPeerAreReported() {
-        disk.timer.begin(DiskTimer.Kind.FSYNC, 0);
+        disk.timer.begin(DiskOperationTimer.Kind.FSYNC, 0);
         pass(6_000);
         assertThat(sampler.sample().getDisks(0).getOldestMs()).isEqualTo(6_000);
         assertThat(sampler.latest().getUnreachableList()).containsExactly(2);
@@ -66,7 +66,7 @@ final class VitalsSamplerTest {
 
     @Test
     void aPauseOfTheProcessAccusesNothing() {
-        disk.timer.begin(DiskTimer.Kind.FSYNC, 0);
+        disk.timer.begin(DiskOperationTimer.Kind.FSYNC, 0);
         held.add("second");
         pass(500);
         held.add("metadata");

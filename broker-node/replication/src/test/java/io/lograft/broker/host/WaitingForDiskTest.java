@@ -10,10 +10,10 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -30,14 +30,14 @@ import org.junit.jupiter.api.Test;
 /** What waits for the disk does so on the disk's threads, while the partition loop goes on. */
 final class WaitingForDiskTest {
     private static final BrokerId OTHER = new BrokerId(2);
-    private static final ReplicaSpec WAITING = DiskTroubleTest.withLog(
+    private static final DesiredReplicaState WAITING = DiskTroubleTest.withLog(
             DiskTroubleTest.spec(0, FlushMode.COMMIT), LogConfig.DEFAULTS.withSegmentBytes(2_000));
-    private static final ReplicaSpec NEIGHBOUR = DiskTroubleTest.spec(1, FlushMode.COMMIT);
+    private static final DesiredReplicaState NEIGHBOUR = DiskTroubleTest.spec(1, FlushMode.COMMIT);
 
     private final HostFixture broker = new HostFixture();
     private final FakeCall<ReplicateResponse> follower = new FakeCall<>();
     private final List<ProduceOutcome> outcomes = new ArrayList<>();
-    private PartitionRuntime partition;
+    private ReplicaRuntime partition;
 
     @BeforeEach
     void writeTwoSegmentsAndLetThemLeaveTheMemory() throws IOException {
@@ -58,7 +58,7 @@ final class WaitingForDiskTest {
         broker.configure(DiskTroubleTest.ledBy(OTHER, 10));
         outcomes.clear();
         broker.held.add("log-change");
-        long number = new PartitionRegistry().firstFollowNumber(WAITING.id());
+        long number = new LocalReplicaRegistry().firstFollowNumber(WAITING.id());
         List<Long> endsAtRelease = new ArrayList<>();
 
         partition.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, ReplicationStreamKind.IN_SYNC, 1));
@@ -191,7 +191,7 @@ final class WaitingForDiskTest {
                 .count();
     }
 
-    private boolean send(ReplicaSpec spec) {
+    private boolean send(DesiredReplicaState spec) {
         ByteBuffer batch = DiskTroubleTest.batch(1_000);
         boolean isTaken = broker.running(spec)
                 .produce(new ProduceBatchRequest(

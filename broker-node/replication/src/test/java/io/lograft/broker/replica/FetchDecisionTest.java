@@ -30,8 +30,8 @@ class FetchDecisionTest {
         return f;
     }
 
-    private static PartitionConfiguration withUncleanEpoch(PartitionConfiguration of, int lastUncleanEpoch) {
-        return new PartitionConfiguration(
+    private static PartitionLeaderAndIsr withUncleanEpoch(PartitionLeaderAndIsr of, int lastUncleanEpoch) {
+        return new PartitionLeaderAndIsr(
                 of.self(),
                 of.selfBrokerEpoch(),
                 of.leader(),

@@ -127,13 +127,13 @@ class FollowerRoleTest {
     @Test
     void aNewRegistrationFollowsAnew() {
         ReplicaFixture f = new ReplicaFixture().following();
-        PartitionConfiguration now = f.configuration(2, 1, 1, 1, 2, 3);
-        List<PartitionConfiguration.Member> members = now.replicas().stream()
+        PartitionLeaderAndIsr now = f.configuration(2, 1, 1, 1, 2, 3);
+        List<PartitionLeaderAndIsr.Member> members = now.replicas().stream()
                 .map(m -> m.id().equals(broker(1))
-                        ? new PartitionConfiguration.Member(m.id(), 500, m.inSync(), m.eligible(), m.admissible())
+                        ? new PartitionLeaderAndIsr.Member(m.id(), 500, m.inSync(), m.eligible(), m.admissible())
                         : m)
                 .toList();
-        f.metadata(new PartitionConfiguration(
+        f.metadata(new PartitionLeaderAndIsr(
                 now.self(), 500, now.leader(), 1, 1, members, now.minimum(), now.flushMode(), -1));
         assertThat(f.only(ReplicaEffect.SendFollow.class).number()).isEqualTo(2);
     }
@@ -141,8 +141,8 @@ class FollowerRoleTest {
     @Test
     void metadataOfAFormerLifeLeaveItIdle() {
         ReplicaFixture f = new ReplicaFixture();
-        PartitionConfiguration now = f.configuration(1, 1, 1, 1, 2, 3);
-        f.metadata(new PartitionConfiguration(
+        PartitionLeaderAndIsr now = f.configuration(1, 1, 1, 1, 2, 3);
+        f.metadata(new PartitionLeaderAndIsr(
                 now.self(),
                 500,
                 now.leader(),

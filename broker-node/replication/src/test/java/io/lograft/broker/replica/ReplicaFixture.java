@@ -2,7 +2,7 @@ package io.lograft.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.replica.PartitionConfiguration.Member;
+import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimLog;
 import io.lograft.model.BrokerId;
@@ -58,17 +58,17 @@ final class ReplicaFixture {
     // ---- metadata
 
     /** The metadata as seen by broker 1: three replicas, minimum 2. */
-    PartitionConfiguration configuration(int leader, int leaderEpoch, int partitionEpoch, Integer... isr) {
+    PartitionLeaderAndIsr configuration(int leader, int leaderEpoch, int partitionEpoch, Integer... isr) {
         return configuration(leader, leaderEpoch, partitionEpoch, Set.of(isr), Set.of());
     }
 
-    PartitionConfiguration configuration(
+    PartitionLeaderAndIsr configuration(
             int leader, int leaderEpoch, int partitionEpoch, Set<Integer> isr, Set<Integer> eligible) {
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             members.add(new Member(broker(id), 100 + id, isr.contains(id), eligible.contains(id), true));
         }
-        return new PartitionConfiguration(
+        return new PartitionLeaderAndIsr(
                 broker(1),
                 101,
                 leader == 0 ? Optional.empty() : Optional.of(broker(leader)),
@@ -80,8 +80,8 @@ final class ReplicaFixture {
                 -1);
     }
 
-    static PartitionConfiguration withLastUnclean(PartitionConfiguration c, int epoch) {
-        return new PartitionConfiguration(
+    static PartitionLeaderAndIsr withLastUnclean(PartitionLeaderAndIsr c, int epoch) {
+        return new PartitionLeaderAndIsr(
                 c.self(),
                 c.selfBrokerEpoch(),
                 c.leader(),
@@ -94,8 +94,8 @@ final class ReplicaFixture {
     }
 
     /** Returns a copy of the configuration with this broker fenced, and with the given minimum ISR size. */
-    static PartitionConfiguration away(int broker, PartitionConfiguration c, int minimum) {
-        return new PartitionConfiguration(
+    static PartitionLeaderAndIsr away(int broker, PartitionLeaderAndIsr c, int minimum) {
+        return new PartitionLeaderAndIsr(
                 c.self(),
                 c.selfBrokerEpoch(),
                 c.leader(),
@@ -114,7 +114,7 @@ final class ReplicaFixture {
                 -1);
     }
 
-    void metadata(PartitionConfiguration configuration) {
+    void metadata(PartitionLeaderAndIsr configuration) {
         turn(new ReplicaEvent.MetadataChanged(configuration));
     }
 

@@ -58,7 +58,7 @@ class ReplicaInvariantsTest {
     @Test
     void effectsThatWouldDeleteTheWrongRecordsAreRefused() {
         ReplicaInvariants invariants = new ReplicaInvariants(f.log, new HighWatermark(5));
-        PartitionConfiguration follows = f.configuration(2, 1, 1, 1, 2, 3);
+        PartitionLeaderAndIsr follows = f.configuration(2, 1, 1, 1, 2, 3);
 
         assertThatThrownBy(() -> invariants.checkEffect(new ReplicaEffect.TruncateTo(4), follows))
                 .hasMessage("the high watermark is above a truncation: 5 is greater than 4");

@@ -129,7 +129,7 @@ final class ReplicaScript {
     }
 
     private void metadata(Words words) {
-        PartitionConfiguration next = f.configuration(
+        PartitionLeaderAndIsr next = f.configuration(
                 words.number(1),
                 words.number(2),
                 ++partitionEpoch,
@@ -158,7 +158,7 @@ final class ReplicaScript {
         say(role + ", log end " + f.log.logEndOffset() + ", high watermark " + f.replica.highWatermark());
     }
 
-    private PartitionConfiguration known() {
+    private PartitionLeaderAndIsr known() {
         return f.replica.configuration().orElseThrow();
     }
 

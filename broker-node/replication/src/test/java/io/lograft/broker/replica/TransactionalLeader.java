@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.SequenceCheck;
-import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalBatchInfo;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
-import io.lograft.broker.participant.TransactionalWrite;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.model.BrokerId;
@@ -57,9 +57,9 @@ final class TransactionalLeader {
 
     void leadAgain() {
         leaderEpoch++;
-        List<PartitionConfiguration.Member> members =
-                List.of(new PartitionConfiguration.Member(SELF, 1, true, false, true));
-        turn(new ReplicaEvent.MetadataChanged(new PartitionConfiguration(
+        List<PartitionLeaderAndIsr.Member> members =
+                List.of(new PartitionLeaderAndIsr.Member(SELF, 1, true, false, true));
+        turn(new ReplicaEvent.MetadataChanged(new PartitionLeaderAndIsr(
                 SELF, 1, Optional.of(SELF), leaderEpoch, leaderEpoch, members, 1, FlushMode.COMMIT, -1)));
     }
 
@@ -68,7 +68,7 @@ final class TransactionalLeader {
         ReplicaEvent.Produced event = request(
                 header(0, epoch, sequence),
                 flow == TransactionProtocolVersion.V2 ? SentSequences.EPOCH_PER_TRANSACTION : SentSequences.NONE,
-                new TransactionalWrite.Records(transactionalId, flow));
+                new TransactionalBatchInfo.Records(transactionalId, flow));
         turn(event);
         return event.requestId();
     }
@@ -81,14 +81,15 @@ final class TransactionalLeader {
 
     long marker(int epoch, TransactionProtocolVersion flow, int number, Outcome outcome) {
         TransactionDecision decision = decision(epoch, flow, number, outcome);
-        ReplicaEvent.Produced event = markerRequest(new TransactionalWrite.Marker(decision), decision);
+        ReplicaEvent.Produced event = markerRequest(new TransactionalBatchInfo.Marker(decision), decision);
         turn(event);
         return event.requestId();
     }
 
     static TransactionDecision decision(int epoch, TransactionProtocolVersion flow, int number, Outcome outcome) {
         short markerEpoch = (short) (flow == TransactionProtocolVersion.V2 ? epoch + 1 : epoch);
-        return new TransactionDecision(new ProducerEpoch(PRODUCER_ID, (short) epoch), markerEpoch, number, outcome);
+        return new TransactionDecision(
+                new TransactionalProducerIdAndEpoch(PRODUCER_ID, (short) epoch), markerEpoch, number, outcome);
     }
 
     /** Answers the oldest question. */
@@ -114,11 +115,11 @@ final class TransactionalLeader {
         return new BatchHeader(offset, batchBytes, 0, 0, attributes, 0, 0, 0, PRODUCER_ID, (short) epoch, sequence, 1);
     }
 
-    private ReplicaEvent.Produced markerRequest(TransactionalWrite write, TransactionDecision decision) {
+    private ReplicaEvent.Produced markerRequest(TransactionalBatchInfo write, TransactionDecision decision) {
         return request(BatchHeader.read(decision.marker().toBatch(0), 0), SentSequences.NONE, write);
     }
 
-    private ReplicaEvent.Produced request(BatchHeader header, SentSequences sequences, TransactionalWrite write) {
+    private ReplicaEvent.Produced request(BatchHeader header, SentSequences sequences, TransactionalBatchInfo write) {
         ReplicaEvent.Produced event = new ReplicaEvent.Produced(
                 requests.size(),
                 header,
@@ -166,13 +167,13 @@ final class TransactionalLeader {
 
     private void append(ReplicaEvent.Produced event) {
         switch (event.transaction()) {
-            case TransactionalWrite.Records records -> {
+            case TransactionalBatchInfo.Records records -> {
                 BatchHeader sent = event.header();
                 producers.appended(header(log.size(), sent.producerEpoch(), sent.baseSequence()), 0);
                 log.add(sent.producerEpoch() + ":" + sent.baseSequence());
             }
-            case TransactionalWrite.Marker marker -> append(marker.decision());
-            case TransactionalWrite.OrphanEnd end -> append(end.decision());
+            case TransactionalBatchInfo.Marker marker -> append(marker.decision());
+            case TransactionalBatchInfo.OrphanEnd end -> append(end.decision());
         }
     }
 
@@ -181,7 +182,7 @@ final class TransactionalLeader {
         log.add(decision.outcome() + " " + decision.number());
     }
 
-    private final class Port implements ReplicaLog {
+    private final class Port implements ReadOnlyReplicaLog {
         @Override
         public long logStartOffset() {
             return 0;
@@ -228,7 +229,7 @@ final class TransactionalLeader {
         }
 
         @Override
-        public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
+        public SequenceCheckResult checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
             return producers.check(header, sent, fromOffset);
         }
     }

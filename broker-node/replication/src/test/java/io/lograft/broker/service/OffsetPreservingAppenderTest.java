@@ -3,7 +3,7 @@ package io.lograft.broker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchRewriter;
 import java.nio.ByteBuffer;
@@ -58,7 +58,7 @@ class OffsetPreservingAppenderTest {
     }
 
     private long logEnd() {
-        PartitionRuntime partition = broker.registry().find(FuzzedBroker.LED).orElseThrow();
+        ReplicaRuntime partition = broker.registry().find(FuzzedBroker.LED).orElseThrow();
         List<Long> ends = new ArrayList<>();
         partition.queries().endOfEpoch(FuzzedBroker.LEADER_EPOCH, ends::add);
         broker.settle();

@@ -10,8 +10,8 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.SchemaRules;
 import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -44,9 +44,9 @@ class ProduceBatchDispatcherTest {
     private int checkCount;
     private int faultCount;
 
-    private final SchemaValidation schemas = new SchemaValidation() {
+    private final ProduceSchemaValidation schemas = new ProduceSchemaValidation() {
         @Override
-        public SchemaViolations check(String topic, SchemaRules rules, RecordBatch batch) {
+        public SchemaViolations check(String topic, TopicSchemaValidationRules rules, RecordBatch batch) {
             checkCount++;
             RecordCursor records = batch.records();
             return (records.advance()
@@ -62,7 +62,8 @@ class ProduceBatchDispatcherTest {
         }
 
         @Override
-        public void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaViolations faults) {
+        public void count(
+                String topic, Optional<Caller> sender, TopicSchemaValidationRules rules, SchemaViolations faults) {
             faultCount += faults.count();
         }
     };

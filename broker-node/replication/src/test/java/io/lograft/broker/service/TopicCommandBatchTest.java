@@ -57,7 +57,7 @@ final class TopicCommandBatchTest {
     @Test
     void nothingIsSentAfterTheTimeout() {
         upgrade();
-        TimeoutCommandSubmitter controller = (command, timeoutMs) -> later(command);
+        TimedMetadataCommandSubmitter controller = (command, timeoutMs) -> later(command);
         batch(2, 1, controller.within(0)).send();
 
         assertThat(sent).isEmpty();
@@ -79,7 +79,7 @@ final class TopicCommandBatchTest {
         metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
     }
 
-    private TopicCommandBatch batch(int topicCount, int partitionCount, CommandSubmitter controller) {
+    private TopicCommandBatch batch(int topicCount, int partitionCount, MetadataCommandSubmitter controller) {
         TopicCommandBatch batch = new TopicCommandBatch(metadata.image(), controller);
         for (int i = 0; i < topicCount; i++) {
             replies.add(batch.submit(new MetadataCommand.CreateTopic(

@@ -2,8 +2,8 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.SequenceCheck;
-import io.lograft.broker.replica.ReplicaLog;
+import io.lograft.broker.log.state.SequenceCheckResult;
+import io.lograft.broker.replica.ReadOnlyReplicaLog;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /** A log in memory, with what of it is on disk. Not for more than one thread. */
-public final class SimLog implements ReplicaLog {
+public final class SimLog implements ReadOnlyReplicaLog {
 
     private final List<SimBatch> batches = new ArrayList<>();
     /** For each batch a hash of everything up to its end. */
@@ -142,10 +142,10 @@ public final class SimLog implements ReplicaLog {
     }
 
     @Override
-    public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
+    public SequenceCheckResult checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
         ProducerStates producers = ProducerStates.of(List.of());
         batches.forEach(batch -> producers.appended(batch.header(), 0));
-        return header.hasProducer() ? producers.check(header, sent, fromOffset) : SequenceCheck.NEW;
+        return header.hasProducer() ? producers.check(header, sent, fromOffset) : SequenceCheckResult.NEW;
     }
 
     // ---- changes

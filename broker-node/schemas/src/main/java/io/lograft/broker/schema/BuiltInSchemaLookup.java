@@ -1,7 +1,7 @@
 package io.lograft.broker.schema;
 
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.LograftException;
 import io.lograft.client.SchemaAdmin;
@@ -38,7 +38,7 @@ record BuiltInSchemaLookup(SchemaAdmin schemas) implements SchemaLookup {
                 return Optional.empty();
             }
             throw (isOfKey && refused.code().isDenial())
-                    ? new DecodeException(refused.reason())
+                    ? new PayloadDecodeException(refused.reason())
                     : new IOException("the cluster's schema registry cannot be used: " + refused.reason(), refused);
         }
     }

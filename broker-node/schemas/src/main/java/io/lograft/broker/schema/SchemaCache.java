@@ -1,7 +1,7 @@
 package io.lograft.broker.schema;
 
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class SchemaCache {
      * Keys have their own failure limit: binary keys often begin with a zero, and must not keep values from being
      * decoded.
      */
-    private final Map<KeyOrValue, Map<Key, DecodeException>> failures =
+    private final Map<KeyOrValue, Map<Key, PayloadDecodeException>> failures =
             Map.of(KeyOrValue.KEY, new HashMap<>(), KeyOrValue.VALUE, new HashMap<>());
 
     private IOException outage;
@@ -56,7 +56,10 @@ final class SchemaCache {
         this.clockNs = clockNs;
     }
 
-    /** Throws DecodeException if the schema is missing or unusable, and another IOException if the registry fails. */
+    /**
+     * Throws PayloadDecodeException if the schema is missing or unusable, and another IOException if the registry
+     * fails.
+     */
     PayloadJsonRenderer find(String topic, KeyOrValue part, SchemaEnvelope envelope) throws IOException {
         Key key = new Key(part.subject(topic), envelope.schemaId());
         Optional<PayloadJsonRenderer> known = cached(key);
@@ -73,7 +76,7 @@ final class SchemaCache {
         }
     }
 
-    private PayloadJsonRenderer fetch(Key key, SchemaEnvelope envelope, Map<Key, DecodeException> failed)
+    private PayloadJsonRenderer fetch(Key key, SchemaEnvelope envelope, Map<Key, PayloadDecodeException> failed)
             throws IOException {
         if (clockNs.getAsLong() - failedAtNs >= FAILURE_TTL.toNanos()) {
             failures.values().forEach(Map::clear);
@@ -86,14 +89,14 @@ final class SchemaCache {
             throw failed.get(key);
         }
         if (failed.size() >= FAILURES_MAX) {
-            throw new DecodeException("schema " + key.id() + " was not looked up, because the last " + FAILURES_MAX
-                    + " ids were unknown or unusable; these bytes probably have no schema");
+            throw new PayloadDecodeException("schema " + key.id() + " was not looked up, because the last "
+                    + FAILURES_MAX + " ids were unknown or unusable; these bytes probably have no schema");
         }
         try {
             SchemaLoader.Loaded loaded = new SchemaLoader(lookup, clockNs).forDecoding(key.subject(), envelope);
             keep(key, loaded);
             return loaded.schema();
-        } catch (DecodeException unusable) {
+        } catch (PayloadDecodeException unusable) {
             failed.put(key, unusable);
             failedAtNs = clockNs.getAsLong();
             throw unusable;

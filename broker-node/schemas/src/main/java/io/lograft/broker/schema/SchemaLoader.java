@@ -1,9 +1,9 @@
 package io.lograft.broker.schema;
 
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
@@ -58,7 +58,7 @@ final class SchemaLoader {
             return new Loaded(
                     SchemaParser.forDecoding(format, found.definition().text(), sources), chars);
         } catch (InvalidSchemaException invalid) {
-            throw new DecodeException(title + " cannot be used: " + invalid.getMessage());
+            throw new PayloadDecodeException(title + " cannot be used: " + invalid.getMessage());
         }
     }
 
@@ -74,17 +74,17 @@ final class SchemaLoader {
             return SchemaParser.ofStored(
                     format(found, title), found.definition().text(), sources);
         } catch (InvalidSchemaException invalid) {
-            throw new DecodeException(title + " cannot be used: " + invalid.getMessage());
+            throw new PayloadDecodeException(title + " cannot be used: " + invalid.getMessage());
         }
     }
 
-    private static SchemaFormat format(SchemaLookup.Found found, String title) throws DecodeException {
+    private static SchemaFormat format(SchemaLookup.Found found, String title) throws PayloadDecodeException {
         String type = found.definition().type();
         return Stream.of(SchemaFormat.values())
                 .filter(known -> known.name().equals(type))
                 .findFirst()
-                .orElseThrow(
-                        () -> new DecodeException(title + " cannot be used: its type " + type + " is not supported"));
+                .orElseThrow(() ->
+                        new PayloadDecodeException(title + " cannot be used: its type " + type + " is not supported"));
     }
 
     private void addReferences(SchemaLookup.Found found, String title) throws IOException {
@@ -95,7 +95,8 @@ final class SchemaLoader {
                 continue;
             }
             if (seen.size() > SchemaLimits.REFERENCES_MAX) {
-                throw new DecodeException(title + " has more than " + SchemaLimits.REFERENCES_MAX + " references");
+                throw new PayloadDecodeException(
+                        title + " has more than " + SchemaLimits.REFERENCES_MAX + " references");
             }
             if (clockNs.getAsLong() - startNs > TIME_MAX.toNanos()) {
                 throw new IOException(
@@ -110,11 +111,13 @@ final class SchemaLoader {
         }
     }
 
-    private SchemaLookup.Found counted(Optional<SchemaLookup.Found> answer, String title) throws DecodeException {
-        SchemaLookup.Found found = answer.orElseThrow(() -> new DecodeException("the registry has no " + title));
+    private SchemaLookup.Found counted(Optional<SchemaLookup.Found> response, String title)
+            throws PayloadDecodeException {
+        SchemaLookup.Found found =
+                response.orElseThrow(() -> new PayloadDecodeException("the registry has no " + title));
         chars += found.definition().text().length();
         if (chars > SchemaLimits.CHARS_WITH_REFERENCES_MAX) {
-            throw new DecodeException("the schema and its references have more than "
+            throw new PayloadDecodeException("the schema and its references have more than "
                     + SchemaLimits.CHARS_WITH_REFERENCES_MAX + " characters");
         }
         return found;

@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * Fetches schema definitions by id or version, from the built-in or an external registry. The methods throw
- * {@link DecodeException} if only this schema is unavailable, and another IOException, with a message for users, if the
- * registry fails.
+ * {@link PayloadDecodeException} if only this schema is unavailable, and another IOException, with a message for users,
+ * if the registry fails.
  */
 interface SchemaLookup {
     /** A schema, and the context of the subjects that it refers to, as {@code :.CONTEXT:} or empty. */

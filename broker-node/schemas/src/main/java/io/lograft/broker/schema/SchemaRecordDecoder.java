@@ -1,7 +1,7 @@
 package io.lograft.broker.schema;
 
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.KeyOrValue;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.ConsumerRecord;
@@ -74,7 +74,8 @@ public final class SchemaRecordDecoder {
         try {
             return render(schemas.find(SchemaEnvelope.topicOf(topic, headers), part, envelope), envelope);
         } catch (IOException failure) {
-            return new DecodedKeyOrValue.Undecoded(id, failure.getMessage(), !(failure instanceof DecodeException));
+            return new DecodedKeyOrValue.Undecoded(
+                    id, failure.getMessage(), !(failure instanceof PayloadDecodeException));
         }
     }
 
@@ -92,7 +93,7 @@ public final class SchemaRecordDecoder {
             return new DecodedKeyOrValue.Undecoded(
                     envelope.schemaId(),
                     "it cannot be read by schema " + envelope.schemaId() + " (" + schema.format() + "): "
-                            + DecodeException.detail(misfit),
+                            + PayloadDecodeException.detail(misfit),
                     false);
         }
     }

@@ -1,7 +1,7 @@
 package io.lograft.broker.schema;
 
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.SchemaAdmin;
 import io.lograft.model.SchemaVersion;
@@ -40,7 +40,7 @@ public final class SchemaRecordEncoder {
         try {
             return SchemaEnvelope.prefixed(id, schema.payloadOf(json, typeName));
         } catch (IOException misfit) {
-            throw new DecodeException("does not fit schema " + id + ": " + misfit.getMessage());
+            throw new PayloadDecodeException("does not fit schema " + id + ": " + misfit.getMessage());
         }
     }
 }

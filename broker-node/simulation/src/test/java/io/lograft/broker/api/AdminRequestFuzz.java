@@ -2,17 +2,17 @@ package io.lograft.broker.api;
 
 import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
-import io.lograft.broker.api.leadership.FencingHistory;
-import io.lograft.broker.api.leadership.LeadershipOperations;
-import io.lograft.broker.api.leadership.ReassignmentOperations;
+import io.lograft.broker.api.leadership.BrokerFencingHistory;
+import io.lograft.broker.api.leadership.LeadershipAdminOperations;
+import io.lograft.broker.api.leadership.ReassignmentAdminOperations;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.broker.service.TopicAdminService;
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -46,25 +46,25 @@ public final class AdminRequestFuzz {
                 cluster,
                 new TopicAdminService(cluster, new TopicDefaults(4, 3, 2, FlushMode.OS), cluster::image),
                 new QuorumAdmin(
-                        new QuorumReader(
+                        new QuorumDescriber(
                                 new Facts(cluster),
                                 leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                         broker -> CompletableFuture.completedFuture(Optional.empty()),
                         change -> CompletableFuture.completedFuture(ChangeVotersResponse.getDefaultInstance())),
-                new LeadershipOperations(
-                        cluster, cluster, new PartitionAdminService(cluster, cluster), new FencingHistory()),
-                new ReassignmentOperations(new PartitionAdminService(cluster, cluster)),
+                new LeadershipAdminOperations(
+                        cluster, cluster, new PartitionAdminService(cluster, cluster), new BrokerFencingHistory()),
+                new ReassignmentAdminOperations(new PartitionAdminService(cluster, cluster)),
                 new GrpcDeleteRecordsHandler(
                         cluster,
                         new RecordDeletionService(
                                 cluster,
-                                new PartitionRegistry(),
+                                new LocalReplicaRegistry(),
                                 new NothingElse(),
                                 () -> CompletableFuture.completedFuture(null)),
                         broker -> Optional.empty()));
     }
 
-    private record Facts(ClusterFixture cluster) implements QuorumReader.LocalState {
+    private record Facts(ClusterFixture cluster) implements QuorumDescriber.LocalState {
         @Override
         public BrokerId self() {
             return cluster.self();

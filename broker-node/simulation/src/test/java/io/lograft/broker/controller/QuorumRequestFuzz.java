@@ -36,7 +36,7 @@ public final class QuorumRequestFuzz {
                 QuorumServiceApi service = new QuorumServiceApi(
                         FuzzedMetadata.SELF,
                         loop.loop(),
-                        new VoterChanges(FuzzedMetadata.SELF, loop.loop(), broker -> other, metadata::image),
+                        new VoterChangeExecutor(FuzzedMetadata.SELF, loop.loop(), broker -> other, metadata::image),
                         new VoterStatusAnnouncer(loop.loop(), message -> {}),
                         () -> Optional.of(quorum),
                         QuorumRequestFuzz::prepare);

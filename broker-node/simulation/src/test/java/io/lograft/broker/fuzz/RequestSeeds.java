@@ -6,10 +6,10 @@ import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -539,7 +539,7 @@ final class RequestSeeds {
                 new MetadataCommand.AssignDirectories(ref, List.of(new DirectoryAssignment(orders, directory))));
         commands.put("producer-ids", new MetadataCommand.AllocateProducerIds(ref, 1_000));
         commands.put("preferred", new MetadataCommand.ElectPreferredLeaders(10));
-        commands.put("elect", new MetadataCommand.ElectLeaders(List.of(orders), ElectionKind.PREFERRED));
+        commands.put("elect", new MetadataCommand.ElectLeaders(List.of(orders), PartitionElectionKind.PREFERRED));
         commands.put("drain", new MetadataCommand.DrainBroker(ref, true));
         commands.put("not-open", new MetadataCommand.FenceBrokers(List.of(ref)));
         for (Map.Entry<String, MetadataCommand> command : commands.entrySet()) {

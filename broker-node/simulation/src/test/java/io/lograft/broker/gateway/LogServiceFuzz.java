@@ -62,7 +62,7 @@ public final class LogServiceFuzz {
         sdk.writer("", Optional.empty()).close();
         sdk.reader(
                         SubscribeRequest.Start.getDefaultInstance(),
-                        GroupMemberCaller.UNKNOWN,
+                        SimpleApiMemberIdentity.UNKNOWN,
                         READING.open(Tenant.at("here")))
                 .close();
         return sdk;
@@ -101,7 +101,7 @@ public final class LogServiceFuzz {
         @Override
         public SubscribeStreamReader reader(
                 SubscribeRequest.Start start,
-                GroupMemberCaller client,
+                SimpleApiMemberIdentity client,
                 EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
             SDK.reader(start, client, memory).close();
             if (!start.getTopicPattern().isEmpty()) {

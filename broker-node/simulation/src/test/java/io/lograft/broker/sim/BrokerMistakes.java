@@ -10,9 +10,9 @@ import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.replica.PartitionConfiguration;
-import io.lograft.broker.replica.PartitionConfiguration.Member;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.model.TopicPartition;
@@ -59,15 +59,15 @@ final class BrokerMistakes {
     }
 
     private static ReplicaLifecycleEvent inNeitherSet(ReplicaLifecycleEvent.Wanted real) {
-        ReplicaSpec spec = real.spec();
-        PartitionConfiguration known = spec.configuration();
+        DesiredReplicaState spec = real.spec();
+        PartitionLeaderAndIsr known = spec.configuration();
         List<Member> members = known.replicas().stream()
                 .map(each -> each.id().equals(known.self())
                         ? new Member(each.id(), each.brokerEpoch(), false, false, each.admissible())
                         : each)
                 .toList();
         return new ReplicaLifecycleEvent.Wanted(
-                new ReplicaSpec(
+                new DesiredReplicaState(
                         spec.id(),
                         spec.name(),
                         spec.log(),
@@ -109,7 +109,7 @@ final class BrokerMistakes {
     }
 
     /** Gives the log under this name, if there is one, the id of the wanted topic. */
-    private static void relabel(FileStore files, TopicPartition name, ReplicaSpec spec) throws IOException {
+    private static void relabel(FileStore files, TopicPartition name, DesiredReplicaState spec) throws IOException {
         String label = name + "/partition.metadata";
         if (files.exists(label)) {
             try (LogDirectory other = LogDirectory.open(new FaultyFileStore(), "")) {

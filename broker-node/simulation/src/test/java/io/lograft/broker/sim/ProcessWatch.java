@@ -11,9 +11,9 @@ import io.lograft.broker.host.life.ReplicaLifecycleEffect;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.replica.PartitionReplica;
-import io.lograft.broker.replica.ReplicaLog;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.ReadOnlyReplicaLog;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.broker.statemachine.StateMachineDriver;
@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 
 /** Keeps a machine's {@link SimStorage} in step with the logs that its process recovers, opens, deletes and reports. */
-final class ProcessWatch implements PartitionRegistry.Watcher {
+final class ProcessWatch implements LocalReplicaRegistry.Watcher {
     private final SimCluster cluster;
     private final SimWorld world;
     private final SimProcess process;
@@ -114,8 +114,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
         return content;
     }
 
-    private PartitionRuntime.Core opened(
-            DirectoryId directory, PartitionLog log, Function<ReplicaLog, PartitionReplica> replica) {
+    private ReplicaRuntime.Core opened(
+            DirectoryId directory, PartitionLog log, Function<ReadOnlyReplicaLog, PartitionReplica> replica) {
         PartitionId id = new PartitionId(log.topicId(), log.name().partition());
         SimLog content = new SimLog(log.flushMode());
         if (process.isAlive()) {
@@ -125,11 +125,11 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
         ReplicaWatch watch =
                 new ReplicaWatch(cluster, process, new SimReplicaLog(log, content, cluster.compactions()), replica);
         latest.put(id, watch);
-        return new PartitionRuntime.Core(watch.core(), log, watch);
+        return new ReplicaRuntime.Core(watch.core(), log, watch);
     }
 
     @Override
-    public void added(PartitionRuntime runtime) {
+    public void added(ReplicaRuntime runtime) {
         ReplicaWatch replica = latest.get(runtime.id());
         replica.runsIn(runtime);
         running.put(runtime.id(), replica);
@@ -137,7 +137,7 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
     }
 
     @Override
-    public void removed(PartitionRuntime runtime) {
+    public void removed(ReplicaRuntime runtime) {
         ReplicaWatch replica = running.remove(runtime.id());
         cluster.groups().ifPresent(groups -> groups.removed(replica));
     }

@@ -1,15 +1,15 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReadOnlyReplicaLog;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.PartitionLogPort;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
+import io.lograft.broker.replica.runtime.ReplicaLogAdapter;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
@@ -27,20 +27,23 @@ public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent,
     private final SimReplicaLog log;
     private final SimMutant mutant;
     private final PartitionReplica core;
-    private PartitionRuntime runtime;
+    private ReplicaRuntime runtime;
     private long verifiedHighWatermark = -1;
     private int verifiedPartitionEpoch = -1;
 
     ReplicaWatch(
-            SimCluster cluster, SimProcess process, SimReplicaLog log, Function<ReplicaLog, PartitionReplica> replica) {
+            SimCluster cluster,
+            SimProcess process,
+            SimReplicaLog log,
+            Function<ReadOnlyReplicaLog, PartitionReplica> replica) {
         this.cluster = cluster;
         this.process = process;
         this.log = log;
         this.mutant = new SimMutant(cluster, this);
-        this.core = replica.apply(mutant.port(new PartitionLogPort(log.real())));
+        this.core = replica.apply(mutant.port(new ReplicaLogAdapter(log.real())));
     }
 
-    void runsIn(PartitionRuntime started) {
+    void runsIn(ReplicaRuntime started) {
         runtime = started;
     }
 
@@ -116,7 +119,7 @@ public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent,
         if (process.isAlive() && core.failure().isEmpty()) {
             cluster.checker().changed(this);
             int epoch = core.configuration()
-                    .map(PartitionConfiguration::partitionEpoch)
+                    .map(PartitionLeaderAndIsr::partitionEpoch)
                     .orElse(-1);
             if (epoch != verifiedPartitionEpoch) {
                 // The replica may have become the leader, or one of those that may lead.
@@ -175,7 +178,7 @@ public final class ReplicaWatch implements StateMachineInterceptor<ReplicaEvent,
         return core;
     }
 
-    public PartitionRuntime runtime() {
+    public ReplicaRuntime runtime() {
         return runtime;
     }
 

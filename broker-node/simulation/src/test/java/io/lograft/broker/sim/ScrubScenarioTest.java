@@ -3,7 +3,7 @@ package io.lograft.broker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.lograft.broker.host.DirectoryScrub;
+import io.lograft.broker.host.LogDirectoryScrubber;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -123,7 +123,7 @@ class ScrubScenarioTest {
         for (long seed = 1; seed <= 6; seed++) {
             cluster = new SimCluster(seed, workload, Mutation.NONE, false);
             cluster.scrub(FAST);
-            Set<DirectoryScrub> scrubs = new HashSet<>();
+            Set<LogDirectoryScrubber> scrubs = new HashSet<>();
             collect(scrubs);
             cluster.run();
 
@@ -134,7 +134,7 @@ class ScrubScenarioTest {
         }
     }
 
-    private void collect(Set<DirectoryScrub> scrubs) {
+    private void collect(Set<LogDirectoryScrubber> scrubs) {
         cluster.machines().stream()
                 .filter(SimMachine::isRunning)
                 .forEach(machine ->
@@ -150,7 +150,7 @@ class ScrubScenarioTest {
         return cluster.machine(broker).storage().disks().getFirst().files();
     }
 
-    private DirectoryScrub scrub(int broker) {
+    private LogDirectoryScrubber scrub(int broker) {
         return cluster.process(broker).member().scrubs().all().getFirst();
     }
 

@@ -14,7 +14,7 @@ import io.lograft.broker.group.sim.SimGroupClients;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
@@ -225,7 +225,7 @@ final class SimBrokerGroups implements SimCoordination {
         }
 
         @Override
-        public ReplicaReadView view() {
+        public ReplicaReadBounds view() {
             return replica.runtime().view();
         }
 

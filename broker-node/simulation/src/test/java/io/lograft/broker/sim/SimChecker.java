@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
@@ -79,7 +79,7 @@ public final class SimChecker {
         }
 
         /** True where this replica cannot know yet what the last unclean leader has dropped. */
-        boolean isBehind(ReplicaWatch replica, PartitionConfiguration configuration) {
+        boolean isBehind(ReplicaWatch replica, PartitionLeaderAndIsr configuration) {
             return !cuts.isEmpty()
                     && (configuration.leaderEpoch() < cuts.lastKey()
                             || (!replica.core().isLeader() && replica.content().lastEpoch() < cuts.lastKey()));
@@ -282,7 +282,7 @@ public final class SimChecker {
 
     /** A replica has taken an event and its effects are done. */
     void changed(ReplicaWatch replica) {
-        PartitionConfiguration configuration = replica.core().configuration().orElse(null);
+        PartitionLeaderAndIsr configuration = replica.core().configuration().orElse(null);
         if (configuration == null) {
             return;
         }

@@ -2,12 +2,12 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
-import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReplicaFileMaintenance;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -36,7 +36,7 @@ final class SimCompactor {
     /** Looks at one replica after the other, for as long as the process lives. */
     void begin() {
         world.after(world.between(20, 400), () -> {
-            List<PartitionRuntime> replicas = replicas();
+            List<ReplicaRuntime> replicas = replicas();
             if (!replicas.isEmpty()) {
                 new Run(replicas.get(world.between(0, replicas.size() - 1))).plan();
             } else if (process.isAlive()) {
@@ -45,14 +45,14 @@ final class SimCompactor {
         });
     }
 
-    private List<PartitionRuntime> replicas() {
+    private List<ReplicaRuntime> replicas() {
         if (cluster.tenant().isEmpty()) {
             return process.replicas().stream().map(ReplicaWatch::runtime).toList();
         }
         return process.member().registry().all().stream()
                 .filter(replica ->
                         process.isAlive() && replica.log().compactionPlan(0, 0).isPresent())
-                .sorted(Comparator.comparing(PartitionRuntime::id))
+                .sorted(Comparator.comparing(ReplicaRuntime::id))
                 .toList();
     }
 
@@ -60,12 +60,12 @@ final class SimCompactor {
     private final class Run implements Compaction.Host {
         private final String replica;
         private final Optional<ReplicaWatch> watch;
-        private final PartitionRuntime partition;
+        private final ReplicaRuntime partition;
         private Compaction compaction;
         private Compaction.Result result;
         private IOException failedSwap;
 
-        Run(PartitionRuntime partition) {
+        Run(ReplicaRuntime partition) {
             this.replica = process.id() + "/" + cluster.nameOf(partition.id());
             this.watch = Optional.ofNullable(process.replica(partition.id()));
             this.partition = partition;
@@ -95,7 +95,7 @@ final class SimCompactor {
             world.trace(() -> replica + " begins a compaction: " + due.get());
             // A small map makes the compaction stop within a segment.
             long mapBytes = OffsetMap.bytesFor(world.chance(0.3) ? world.between(5, 100) : 10_000);
-            KeyHasher hasher = new KeyHasher(world.nextLong(), world.nextLong());
+            CompactionKeyHasher hasher = new CompactionKeyHasher(world.nextLong(), world.nextLong());
             compaction = log.beginCompaction(
                     due.get(), wallMs(), new Compaction.Context(mapBytes, BUFFER_BYTES, this, hasher));
             long end = due.get().end();

@@ -3,10 +3,10 @@ package io.lograft.broker.sim;
 import io.lograft.broker.host.ConfiguredLogDirectory;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
-import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.TopicPartition;
@@ -39,7 +39,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
     private FaultyFileStore files;
     private FaultyFileStore oldCopy;
     private int boots = 1;
-    private DiskTimer timer;
+    private DiskOperationTimer timer;
     private int mounts = 1;
 
     SimDisk(SimWorld world, Mutation mutation, String name, LongSupplier wallMs) {
@@ -53,7 +53,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
 
     @Override
     public FileStore open() throws IOException {
-        timer = new DiskTimer(world::nowMs);
+        timer = new DiskOperationTimer(world::nowMs);
         if (mutation == Mutation.RECOVERY_SKIPPED && files.exists(IDENTITY)) {
             files.open(CLEAN, FileStore.OpenMode.REPLACE).close();
         }
@@ -69,7 +69,7 @@ public final class SimDisk implements ConfiguredLogDirectory {
 
     /** An operation on the files takes no virtual time, so {@link SimProcess} times the tasks that flush them. */
     @Override
-    public DiskTimer timer() {
+    public DiskOperationTimer timer() {
         return timer;
     }
 
@@ -253,7 +253,8 @@ public final class SimDisk implements ConfiguredLogDirectory {
 
     private boolean isProofOfFlush(String snapshot) throws IOException {
         return files.exists(snapshot)
-                && ProducerSnapshot.decode(AtomicFileIo.read(files, snapshot)).isPresent();
+                && ProducerSnapshotCodec.decode(AtomicFileIo.read(files, snapshot))
+                        .isPresent();
     }
 
     /** The leader epoch of a batch has no checksum; damage of it may look like any other epoch. */

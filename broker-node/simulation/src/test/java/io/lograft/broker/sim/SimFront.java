@@ -1,27 +1,27 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.app.member.MetadataImageLookup;
-import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.AbortedBatches;
 import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 
 /**
  * The front of one process for simulated clients, with the real {@link ProduceBatchDispatcher} and
- * {@link PartitionReader} behind it. A read takes one step: the replica is asked directly, and a barrier shows the
- * quorum's newest image at once.
+ * {@link PartitionFetchCursorFactory} behind it. A read takes one step: the replica is asked directly, and a barrier
+ * shows the quorum's newest image at once.
  */
 public final class SimFront {
     private static final long PRODUCE_TIMEOUT_MS = 10_000;
@@ -49,14 +49,14 @@ public final class SimFront {
     private final SimProcess process;
     private final ProduceBatchDispatcher.Environment intakes;
     private final LeaderOffsetLookup offsets;
-    private final PartitionReader reader;
-    private final ReadBuffers buffers = ReadBuffers.unpooled();
+    private final PartitionFetchCursorFactory reader;
+    private final FetchBufferPool buffers = FetchBufferPool.unpooled();
 
     /** What a consumer is told: batches, or a refusal. */
     public record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchDecision.Refused> refusal) {}
 
     SimFront(SimCluster cluster, SimProcess process) {
-        PartitionRegistry registry = process.member().registry();
+        LocalReplicaRegistry registry = process.member().registry();
         this.cluster = cluster;
         this.process = process;
         PartitionLeaderLookup leaderLookup =
@@ -76,7 +76,7 @@ public final class SimFront {
                 .map(run -> run.start(process))
                 .orElseGet(() -> new MistakenSource(cluster.mutation()));
         offsets = new LeaderOffsetLookup(registry, leaderLookup, barrier, Runnable::run);
-        reader = new PartitionReader(registry, leaderLookup, judge, offsets, source, buffers);
+        reader = new PartitionFetchCursorFactory(registry, leaderLookup, judge, offsets, source, buffers);
     }
 
     public ProduceBatchDispatcher.Environment intakes() {
@@ -87,7 +87,7 @@ public final class SimFront {
         return offsets;
     }
 
-    public PartitionReader reader() {
+    public PartitionFetchCursorFactory reader() {
         return reader;
     }
 
@@ -144,15 +144,15 @@ public final class SimFront {
     }
 
     private Fetched fetch(PartitionId partition, FetchStartPosition start) {
-        try (ReadCursor cursor = reader.open(partition, start, Runnable::run, () -> {});
-                ReadBuffers.Loan loan = buffers.loan()) {
+        try (PartitionFetchCursor cursor = reader.open(partition, start, Runnable::run, () -> {});
+                FetchBufferPool.Loan loan = buffers.loan()) {
             if (!cursor.isValidated()) {
                 throw new AssertionError("no verdict on " + start + " in " + partition);
             }
             List<SimBatch> batches = new ArrayList<>();
             AbortedBatches aborted = AbortedBatches.NONE;
             if (cursor.poll()) {
-                ReadCursor.Batches read = cursor.read(READ_BYTES_MAX, Integer.MAX_VALUE, loan);
+                PartitionFetchCursor.Batches read = cursor.read(READ_BYTES_MAX, Integer.MAX_VALUE, loan);
                 read.slices().forEach(slice -> batches.addAll(SimBatch.decode(slice)));
                 aborted = read.aborted();
             }
@@ -205,7 +205,7 @@ public final class SimFront {
 
         @Override
         public LogReadResult read(
-                PartitionRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
+                ReplicaRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
                 throws IOException {
             boolean isUnlimited = mutation == Mutation.READS_ABOVE_THE_LIMIT
                     || (mutation == Mutation.FOLLOWER_SERVES_ITS_WHOLE_LOG
@@ -214,16 +214,16 @@ public final class SimFront {
         }
 
         @Override
-        public CommittedRead readCommitted(
-                PartitionRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
+        public ReadCommittedResult readCommitted(
+                ReplicaRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
                 throws IOException {
             long end = mutation == Mutation.READS_ABOVE_THE_STABLE_OFFSET
                             || (mutation == Mutation.FOLLOWER_IGNORES_THE_STABLE_OFFSET
                                     && !partition.view().isLeader())
                     ? partition.view().highWatermark()
                     : limit;
-            CommittedRead read = LOCAL.readCommitted(partition, offset, size, end, memory);
-            return mutation == Mutation.ABORTS_NOT_LISTED ? new CommittedRead(read.read(), List.of()) : read;
+            ReadCommittedResult read = LOCAL.readCommitted(partition, offset, size, end, memory);
+            return mutation == Mutation.ABORTS_NOT_LISTED ? new ReadCommittedResult(read.read(), List.of()) : read;
         }
     }
 }

@@ -3,12 +3,12 @@ package io.lograft.broker.sim;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.log.state.SequenceCheck;
-import io.lograft.broker.replica.PartitionConfiguration;
-import io.lograft.broker.replica.PartitionConfiguration.Member;
+import io.lograft.broker.log.state.SequenceCheckResult;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
+import io.lograft.broker.replica.ReadOnlyReplicaLog;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.broker.sim.queue.SimQueues;
 import io.lograft.broker.sim.transaction.TransactionMistakes;
 import io.lograft.broker.statemachine.StateMachineDriver;
@@ -42,7 +42,7 @@ final class SimMutant {
     // ---- the log
 
     /** The log as the replica sees it. */
-    ReplicaLog port(ReplicaLog log) {
+    ReadOnlyReplicaLog port(ReadOnlyReplicaLog log) {
         return mutation == Mutation.ACKNOWLEDGE_BEFORE_FLUSH
                         || mutation == Mutation.SEQUENCES_NOT_CHECKED
                         || mutation == Mutation.DEAD_LETTER_SEQUENCES_NOT_CHECKED
@@ -55,10 +55,10 @@ final class SimMutant {
                 : log;
     }
 
-    private final class MistakenLog implements ReplicaLog {
-        private final ReplicaLog log;
+    private final class MistakenLog implements ReadOnlyReplicaLog {
+        private final ReadOnlyReplicaLog log;
 
-        MistakenLog(ReplicaLog log) {
+        MistakenLog(ReadOnlyReplicaLog log) {
             this.log = log;
         }
 
@@ -113,12 +113,12 @@ final class SimMutant {
         }
 
         @Override
-        public SequenceCheck checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
+        public SequenceCheckResult checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
             boolean isIgnored = mutation == Mutation.SEQUENCES_NOT_CHECKED
                     || (mutation == Mutation.DEAD_LETTER_SEQUENCES_NOT_CHECKED
                             && replica.partition().equals(SimQueues.DEAD_LETTERS))
                     || (mutation == Mutation.SEQUENCES_FORGOTTEN_AT_FAILOVER && producersSeen.add(header.producerId()));
-            return isIgnored ? SequenceCheck.NEW : log.checkSequence(header, seen(sent), fromOffset);
+            return isIgnored ? SequenceCheckResult.NEW : log.checkSequence(header, seen(sent), fromOffset);
         }
 
         private SentSequences seen(SentSequences sent) {
@@ -195,7 +195,7 @@ final class SimMutant {
                 : TransactionMistakes.deliver(mutation, replica, event);
     }
 
-    private ReplicaEvent changeLogFor(PartitionConfiguration newer) {
+    private ReplicaEvent changeLogFor(PartitionLeaderAndIsr newer) {
         if (mutation == Mutation.TRUNCATE_TO_HIGH_WATERMARK && !replica.core().isFollower()) {
             long end =
                     Math.max(replica.core().highWatermark(), replica.content().logStartOffset());
@@ -209,7 +209,7 @@ final class SimMutant {
     }
 
     private ReplicaEvent metadata(ReplicaEvent.MetadataChanged changed) {
-        PartitionConfiguration configuration = changed.configuration();
+        PartitionLeaderAndIsr configuration = changed.configuration();
         if (configuration.leaderEpoch() != seenInEpoch) {
             seenInEpoch = configuration.leaderEpoch();
             producersSeen.clear();
@@ -224,8 +224,8 @@ final class SimMutant {
                 : changed;
     }
 
-    private static PartitionConfiguration ledBySelf(PartitionConfiguration of) {
-        return new PartitionConfiguration(
+    private static PartitionLeaderAndIsr ledBySelf(PartitionLeaderAndIsr of) {
+        return new PartitionLeaderAndIsr(
                 of.self(),
                 of.selfBrokerEpoch(),
                 Optional.of(of.self()),
@@ -240,7 +240,7 @@ final class SimMutant {
     // ---- proposals
 
     /** What the leader takes for confirmed at once; null for nothing. */
-    private ReplicaEvent proposed(ReplicaEffect.ProposeIsr proposal, PartitionConfiguration known) {
+    private ReplicaEvent proposed(ReplicaEffect.ProposeIsr proposal, PartitionLeaderAndIsr known) {
         Set<BrokerId> proposed = new HashSet<>();
         proposal.members().forEach(member -> proposed.add(member.id()));
         boolean leave = mutation == Mutation.LEAVERS_NOT_COUNTED;
@@ -261,9 +261,9 @@ final class SimMutant {
         return new ReplicaEvent.MetadataChanged(changed(known, known.partitionEpoch() + 1, members, known.minimum()));
     }
 
-    static PartitionConfiguration changed(
-            PartitionConfiguration of, int partitionEpoch, List<Member> members, int minimum) {
-        return new PartitionConfiguration(
+    static PartitionLeaderAndIsr changed(
+            PartitionLeaderAndIsr of, int partitionEpoch, List<Member> members, int minimum) {
+        return new PartitionLeaderAndIsr(
                 of.self(),
                 of.selfBrokerEpoch(),
                 of.leader(),

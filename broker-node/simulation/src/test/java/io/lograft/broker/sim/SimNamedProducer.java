@@ -3,7 +3,7 @@ package io.lograft.broker.sim;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
 import io.lograft.client.core.produce.PartitionSenderConfig;
@@ -105,7 +105,7 @@ final class SimNamedProducer {
                 NAME,
                 new PartitionSenderConfig(5, 0, DELIVERY_MS, ANSWER_MS_MAX, false, true, producerId),
                 accumulator);
-        private final NamedProducerFailures stops = new NamedProducerFailures();
+        private final NamedProducerFailureTracker stops = new NamedProducerFailureTracker();
         private final Map<Integer, SimNetwork.Pipe> pipes = new HashMap<>();
         private final boolean isCareless = cluster.mutation() == Mutation.NAMED_GOES_ON_BEHIND_A_FAILURE
                 || cluster.mutation() == Mutation.NAMED_GAP_NOT_SEEN

@@ -16,7 +16,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheBudget;
 import io.lograft.broker.log.config.LogTailCacheConfig;
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
@@ -24,7 +24,7 @@ import io.lograft.broker.sim.queue.SimQueueHost;
 import io.lograft.broker.sim.transaction.SimTransactionHost;
 import io.lograft.broker.sim.world.SimThreads;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.broker.transport.Dialer;
+import io.lograft.broker.transport.BrokerChannelFactory;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -91,7 +91,7 @@ public final class SimProcess implements SimThreads.Processor {
                 brokerId(), List.copyOf(machine.storage().disks()));
         watch = new ProcessWatch(cluster, this);
         // A broker's port is its id.
-        Dialer dialer = (host, port) -> new SimChannel(cluster, this, port);
+        BrokerChannelFactory dialer = (host, port) -> new SimChannel(cluster, this, port);
         member = new BrokerReplicationStack(
                 settings(),
                 new BrokerReplicationStack.Environment(
@@ -197,11 +197,11 @@ public final class SimProcess implements SimThreads.Processor {
         if (!thread.equals("flush")) {
             return task;
         }
-        List<DiskTimer.Running> fsyncs = machine.storage().disks().stream()
-                .map(disk -> disk.timer().begin(DiskTimer.Kind.FSYNC, 0))
+        List<DiskOperationTimer.Running> fsyncs = machine.storage().disks().stream()
+                .map(disk -> disk.timer().begin(DiskOperationTimer.Kind.FSYNC, 0))
                 .toList();
         return () -> {
-            fsyncs.forEach(DiskTimer.Running::end);
+            fsyncs.forEach(DiskOperationTimer.Running::end);
             task.run();
         };
     }

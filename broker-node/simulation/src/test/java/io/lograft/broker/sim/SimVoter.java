@@ -1,6 +1,6 @@
 package io.lograft.broker.sim;
 
-import io.lograft.broker.controller.Quorum;
+import io.lograft.broker.controller.MetadataQuorumAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /** The {@link SimQuorum} as one process sees it, which may be out of date. The set of voters never changes. */
-final class SimVoter implements Quorum {
+final class SimVoter implements MetadataQuorumAccess {
     private final SimQuorum quorum;
     private final SimProcess process;
     private ClusterImage image;

@@ -17,7 +17,7 @@ final class KafkaInternalTopicReader {
      */
     static void of(KafkaReplicaFiles copy, Set<Long> committing, Consumer<DecodedRecord> reader) throws IOException {
         ImportedTransactionTracker outcomes =
-                KafkaReplicaSummary.of(copy, committing).transactions();
+                ImportedReplicaSummary.of(copy, committing).transactions();
         try (KafkaReplicaBatchReader batches = KafkaReplicaBatchReader.of(copy, copy.logStart())) {
             read(batches, outcomes, reader);
         }

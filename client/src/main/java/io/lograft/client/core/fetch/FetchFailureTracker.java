@@ -6,8 +6,8 @@ import io.lograft.model.Failure;
 /**
  * Decides when a consumer's retried fetch errors mean that a partition is unreadable. A storage error means that at
  * once. Other errors are normal during a failover, so they must keep recurring first.
- * {@link io.lograft.client.core.WarningSchedule} issues a warning once the partition has been unreadable for a while.
- * Owned by: client loop.
+ * {@link io.lograft.client.core.ClientWarningRateLimiter} issues a warning once the partition has been unreadable for a
+ * while. Owned by: client loop.
  */
 final class FetchFailureTracker {
     static final long RECURRING_MS = 3_000;

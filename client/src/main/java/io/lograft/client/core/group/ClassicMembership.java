@@ -2,7 +2,7 @@ package io.lograft.client.core.group;
 
 import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.MemberSubscription;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -40,7 +40,7 @@ public final class ClassicMembership extends GroupMemberLifecycle {
     private final boolean isCooperative;
     private final long heartbeatMs;
 
-    private ClusterView view = ClusterView.EMPTY;
+    private ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
     private String memberId = "";
     private int generation = NO_EPOCH;
     private long incarnation = 1;
@@ -79,7 +79,7 @@ public final class ClassicMembership extends GroupMemberLifecycle {
     private record TopicShape(TopicId id, int partitionCount) {}
 
     /** Creates a member that has not joined. It offers the assignors in this order. */
-    public ClassicMembership(MembershipConfig config, List<Assignor> assignors, long heartbeatMs) {
+    public ClassicMembership(GroupMembershipConfig config, List<Assignor> assignors, long heartbeatMs) {
         super(config);
         if (assignors.isEmpty()) {
             throw new IllegalArgumentException("a member of the classic protocol needs an assignor");

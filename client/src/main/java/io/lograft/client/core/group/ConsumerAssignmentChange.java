@@ -10,7 +10,8 @@ import java.util.Set;
 public sealed interface ConsumerAssignmentChange {
 
     /** Start reading these partitions. */
-    record Assigned(Map<TopicPartition, PendingAssignments.Start> partitions) implements ConsumerAssignmentChange {}
+    record Assigned(Map<TopicPartition, PendingConsumerAssignments.Start> partitions)
+            implements ConsumerAssignmentChange {}
 
     /** Stop reading these partitions, commit, and confirm with {@link GroupMemberCore#acknowledgeRevocation}. */
     record Revoked(long incarnation, Set<PartitionId> partitions) implements ConsumerAssignmentChange {}

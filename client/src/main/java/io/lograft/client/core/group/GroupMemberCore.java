@@ -1,6 +1,6 @@
 package io.lograft.client.core.group;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -35,9 +35,9 @@ public final class GroupMemberCore {
     private final GroupMemberPort port;
     private final OffsetCommitSender commits;
     private final StartOffsetCommitter starts;
-    private final DeadlineTimer timer;
-    private final ConsumerStartPositions startPositions = new ConsumerStartPositions();
-    private final PendingAssignments pendingAssignments = new PendingAssignments();
+    private final GroupMemberDeadlineTimer timer;
+    private final LatestOffsetResetResolver startPositions = new LatestOffsetResetResolver();
+    private final PendingConsumerAssignments pendingAssignments = new PendingConsumerAssignments();
     /** The callers that wait for the offsets of the group. */
     private final Map<Long, BiConsumer<GroupOffsets, Failure>> pendingOffsetFetches = new HashMap<>();
 
@@ -57,7 +57,7 @@ public final class GroupMemberCore {
         this.port = port;
         this.commits = new OffsetCommitSender(port, settings, this::committer);
         this.starts = new StartOffsetCommitter(port, commits);
-        this.timer = new DeadlineTimer(port, () -> step(new GroupMemberEvent.Tick(port.idleSinceMs())));
+        this.timer = new GroupMemberDeadlineTimer(port, () -> step(new GroupMemberEvent.Tick(port.idleSinceMs())));
     }
 
     /** Joins the group, or changes the subscription. */
@@ -84,7 +84,7 @@ public final class GroupMemberCore {
     }
 
     /** Handles new cluster metadata. */
-    public void viewChanged(ClusterView view) {
+    public void viewChanged(ClientMetadataSnapshot view) {
         startPositions.onMetadata(view);
         if (settings.isClassic()) {
             step(new GroupMemberEvent.ViewChanged(view));
@@ -94,7 +94,7 @@ public final class GroupMemberCore {
         deliver(view);
     }
 
-    private void followRenames(ClusterView view) {
+    private void followRenames(ClientMetadataSnapshot view) {
         Set<PartitionId> renamed = pendingAssignments.renameBy(view, subscription);
         if (!renamed.isEmpty()) {
             port.addStep(new ConsumerAssignmentChange.Lost(renamed));
@@ -336,8 +336,8 @@ public final class GroupMemberCore {
     }
 
     /** Hands partitions to the application whose name and start are known. */
-    private void deliver(ClusterView view) {
-        Map<TopicPartition, PendingAssignments.Start> ready = pendingAssignments.deliver(view, startPositions);
+    private void deliver(ClientMetadataSnapshot view) {
+        Map<TopicPartition, PendingConsumerAssignments.Start> ready = pendingAssignments.deliver(view, startPositions);
         if (!ready.isEmpty()) {
             port.addStep(new ConsumerAssignmentChange.Assigned(ready));
         }

@@ -1,7 +1,7 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.assign.MemberSubscription;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -71,7 +71,7 @@ public sealed interface GroupMemberEvent {
     record Accepted(long number) implements GroupMemberEvent {}
 
     /** The classic protocol: the topics' metadata have changed. */
-    record ViewChanged(ClusterView view) implements GroupMemberEvent {}
+    record ViewChanged(ClientMetadataSnapshot view) implements GroupMemberEvent {}
 
     /** The call of this number failed. */
     record Refused(long number, Failure failure) implements GroupMemberEvent {}

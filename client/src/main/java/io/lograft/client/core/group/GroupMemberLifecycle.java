@@ -17,7 +17,7 @@ abstract class GroupMemberLifecycle implements GroupMemberStateMachine {
         STALE
     }
 
-    final MembershipConfig config;
+    final GroupMembershipConfig config;
     final GroupRequestScheduler requests = new GroupRequestScheduler();
     State state = State.OUT;
     TopicSubscription subscription;
@@ -25,7 +25,7 @@ abstract class GroupMemberLifecycle implements GroupMemberStateMachine {
     private final PollDeadline pollDeadline;
     private State afterLeaving = State.OUT;
 
-    GroupMemberLifecycle(MembershipConfig config) {
+    GroupMemberLifecycle(GroupMembershipConfig config) {
         this.config = config;
         this.pollDeadline = new PollDeadline(config.maxPollIntervalMs());
     }

@@ -1,6 +1,6 @@
 package io.lograft.client.core.group;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -30,7 +30,7 @@ public interface GroupMemberPort {
     void schedule(Runnable task, long delayMs);
 
     /** The newest metadata of the client. */
-    ClusterView view();
+    ClientMetadataSnapshot view();
 
     /** Sends a heartbeat of the protocol in which the coordinator assigns. */
     void heartbeat(String memberId, GroupMemberEffect.Send send, long timeoutMs, Consumer<GroupMemberEvent> done);

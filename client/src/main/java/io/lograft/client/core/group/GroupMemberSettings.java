@@ -49,7 +49,7 @@ public record GroupMemberSettings(
 
     /** Creates the state machine for the member's protocol. {@code memberId} must be unique. */
     public GroupMemberStateMachine newMembership(String memberId) {
-        MembershipConfig config = new MembershipConfig(memberId, instanceId, maxPollIntervalMs);
+        GroupMembershipConfig config = new GroupMembershipConfig(memberId, instanceId, maxPollIntervalMs);
         return isClassic()
                 ? new ClassicMembership(config, assignors, classicHeartbeatMs())
                 : new GroupMembership(config);

@@ -48,7 +48,7 @@ public final class GroupMembership extends GroupMemberLifecycle {
     private long intervalMs = INITIAL_INTERVAL_MS;
 
     /** Creates a member that has not joined. */
-    public GroupMembership(MembershipConfig config) {
+    public GroupMembership(GroupMembershipConfig config) {
         super(config);
     }
 

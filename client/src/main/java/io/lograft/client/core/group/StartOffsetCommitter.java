@@ -12,22 +12,22 @@ import java.util.function.Consumer;
 
 /**
  * Commits the offset at which an SDK consumer starts reading a partition, if its group has no committed offset there
- * yet. {@link StartOffsetCommitCore} makes the decisions, and this class executes them. Owned by: client loop.
+ * yet. {@link InitialOffsetCommitCore} makes the decisions, and this class executes them. Owned by: client loop.
  */
 final class StartOffsetCommitter {
     private static final long COMMIT_MS = 15_000;
 
     private final GroupMemberPort port;
     private final OffsetCommitSender commits;
-    private final StartOffsetCommitCore core = new StartOffsetCommitCore();
+    private final InitialOffsetCommitCore core = new InitialOffsetCommitCore();
     private final Map<Long, Runnable> waiting = new HashMap<>();
-    private final DeadlineTimer timer;
+    private final GroupMemberDeadlineTimer timer;
     private long lastNumber;
     private boolean isClosed;
 
     StartOffsetCommitter(GroupMemberPort port, OffsetCommitSender commits) {
         this.port = port;
-        this.timer = new DeadlineTimer(port, () -> step(effects -> core.tick(port.nowMs(), effects)));
+        this.timer = new GroupMemberDeadlineTimer(port, () -> step(effects -> core.tick(port.nowMs(), effects)));
         this.commits = commits;
     }
 
@@ -65,19 +65,19 @@ final class StartOffsetCommitter {
         isClosed = true;
     }
 
-    private void step(Consumer<List<StartOffsetCommitCore.Effect>> event) {
+    private void step(Consumer<List<InitialOffsetCommitCore.Effect>> event) {
         if (isClosed) {
             return;
         }
-        List<StartOffsetCommitCore.Effect> effects = new ArrayList<>();
+        List<InitialOffsetCommitCore.Effect> effects = new ArrayList<>();
         event.accept(effects);
-        for (StartOffsetCommitCore.Effect effect : effects) {
-            if (effect instanceof StartOffsetCommitCore.Effect.Commit commit) {
+        for (InitialOffsetCommitCore.Effect effect : effects) {
+            if (effect instanceof InitialOffsetCommitCore.Effect.Commit commit) {
                 commits.add(
                         commit.points(),
                         port.nowMs() + COMMIT_MS,
                         failure -> step(later -> core.committed(commit.points(), failure, port.nowMs(), later)));
-            } else if (effect instanceof StartOffsetCommitCore.Effect.Proceed proceed) {
+            } else if (effect instanceof InitialOffsetCommitCore.Effect.Proceed proceed) {
                 waiting.remove(proceed.number()).run();
             }
         }

@@ -27,8 +27,8 @@ import java.util.List;
  * own identity and sequences. Full batches are pipelined while the leader accepts them as new; otherwise one is in
  * flight at a time. The leader rejects a batch that is partly in its log, is too large, or has an invalid record. That
  * batch is halved until each part is new, a duplicate, or a single record. If a batch fails for another reason, the
- * application may resend it, so the sender stops (see {@link NamedProducerFailures}). A batch with sequence gaps is
- * split into parts without gaps, until a leader reports that all brokers support gaps.
+ * application may resend it, so the sender stops (see {@link NamedProducerFailureTracker}). A batch with sequence gaps
+ * is split into parts without gaps, until a leader reports that all brokers support gaps.
  *
  * <p>A batch is sent when nothing is in flight, when it is full, or after the linger time. So batches grow while the
  * brokers are busy. With a minimum linger they also wait when nothing is in flight, as long as the buffer has room.
@@ -298,7 +298,7 @@ public final class PartitionSender {
     private void giveUp(ProducerBatch batch, Failure failure, List<PartitionSenderEffect> effects) {
         markAllForResend(false);
         if (config.isNamed()
-                && NamedProducerFailures.blocksLaterRecords(failure.code(), batch.hasExplicitTimestamp())) {
+                && NamedProducerFailureTracker.blocksLaterRecords(failure.code(), batch.hasExplicitTimestamp())) {
             stop(failure, effects);
             return;
         }
@@ -328,7 +328,7 @@ public final class PartitionSender {
 
     private void stop(Failure cause, List<PartitionSenderEffect> effects) {
         ProducerBatch first = unacknowledged.isEmpty() ? source.take(true) : unacknowledged.peek();
-        stoppedBy = NamedProducerFailures.explain(cause, partition, first.firstSequence());
+        stoppedBy = NamedProducerFailureTracker.explain(cause, partition, first.firstSequence());
         if (unacknowledged.isEmpty()) {
             effects.add(new PartitionSenderEffect.Fail(first, stoppedBy));
         }
@@ -539,7 +539,7 @@ public final class PartitionSender {
      */
     private boolean isFixedBySplitting(ProducerBatch batch, ErrorCode code) {
         return config.isNamed()
-                ? !NamedProducerFailures.blocksLaterRecords(code)
+                ? !NamedProducerFailureTracker.blocksLaterRecords(code)
                 : code == ErrorCode.RECORD_TOO_LARGE && !batch.isUncertain;
     }
 

@@ -164,14 +164,14 @@ public final class ProducerBatch {
         byte[] part = builder.build(partOptions(header, compression, from, to));
         int reserved = to == recordCount ? reservedBytes : 0;
         long previous = from == 0 ? previousSequence : outcomes[from - 1].sequence();
-        ProducerBatch made = new ProducerBatch(
+        ProducerBatch created = new ProducerBatch(
                 part, Arrays.copyOfRange(outcomes, from, to), to - from, createdMs, reserved, previous);
-        made.isUncertain = isUncertain;
+        created.isUncertain = isUncertain;
         if (identity != null) {
-            made.identity = identity;
-            made.baseSequence = sequenceAt(header, from);
+            created.identity = identity;
+            created.baseSequence = sequenceAt(header, from);
         }
-        return made;
+        return created;
     }
 
     private BatchOptions partOptions(BatchHeader header, Compression compression, int from, int to) {

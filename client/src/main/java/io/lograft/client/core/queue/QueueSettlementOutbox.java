@@ -1,6 +1,6 @@
 package io.lograft.client.core.queue;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -91,7 +91,10 @@ final class QueueSettlementOutbox<R extends QueueWorkerLease> {
     }
 
     /** Sends the pending settlements of partitions that have a leader. */
-    void flush(Map<PartitionId, ClusterView.Partition> leaders, long nowMs, List<QueueWorkerEffect<R>> effects) {
+    void flush(
+            Map<PartitionId, ClientMetadataSnapshot.Partition> leaders,
+            long nowMs,
+            List<QueueWorkerEffect<R>> effects) {
         waiting.entrySet().removeIf(one -> {
             int leader = leaders.containsKey(one.getKey())
                     ? leaders.get(one.getKey()).leader()

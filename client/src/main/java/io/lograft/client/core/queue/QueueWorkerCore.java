@@ -1,7 +1,7 @@
 package io.lograft.client.core.queue;
 
 import io.lograft.client.core.ClientInvariants;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -47,7 +47,7 @@ public final class QueueWorkerCore<R extends QueueWorkerLease> {
     private final QueuePrefetchEstimator prefetch;
     private final int recordsMax;
     private List<QueueWorkerEffect<R>> effects = new ArrayList<>();
-    private Map<PartitionId, ClusterView.Partition> leaders = Map.of();
+    private Map<PartitionId, ClientMetadataSnapshot.Partition> leaders = Map.of();
     private int wanted;
     private boolean autoRenews;
     private boolean isStopping;
@@ -166,7 +166,7 @@ public final class QueueWorkerCore<R extends QueueWorkerLease> {
     // ---- the leaders
 
     /** Sets the current partitions of the worker's topics, with their leaders. */
-    public void assign(Map<PartitionId, ClusterView.Partition> now, long nowMs) {
+    public void assign(Map<PartitionId, ClientMetadataSnapshot.Partition> now, long nowMs) {
         leaders.forEach((partition, before) -> {
             if (!now.containsKey(partition)) {
                 abandon(partition, new Failure(ErrorCode.UNKNOWN_TOPIC, "the record's topic was deleted"), nowMs);
@@ -176,7 +176,7 @@ public final class QueueWorkerCore<R extends QueueWorkerLease> {
         });
         leaders = Map.copyOf(now);
         credit.assign(now.values().stream()
-                .map(ClusterView.Partition::leader)
+                .map(ClientMetadataSnapshot.Partition::leader)
                 .filter(leader -> leader >= 0)
                 .collect(Collectors.toCollection(TreeSet::new)));
         if (!credit.knows(isolator.leader())) {
@@ -220,7 +220,7 @@ public final class QueueWorkerCore<R extends QueueWorkerLease> {
         if (goesBack) {
             withdraw(record, QueueWorkerDecision.UNTRIED, nowMs);
         }
-        ClusterView.Partition led = leaders.get(record.partition);
+        ClientMetadataSnapshot.Partition led = leaders.get(record.partition);
         if (led == null) {
             abandon(record.partition, new Failure(ErrorCode.UNKNOWN_TOPIC, "the record's topic was deleted"), nowMs);
         } else if (led.leader() != leader) {

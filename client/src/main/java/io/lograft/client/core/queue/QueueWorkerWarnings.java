@@ -1,6 +1,6 @@
 package io.lograft.client.core.queue;
 
-import io.lograft.client.core.WarningSchedule;
+import io.lograft.client.core.ClientWarningRateLimiter;
 import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  */
 public final class QueueWorkerWarnings {
     private final String queue;
-    private final WarningSchedule schedule = new WarningSchedule();
-    private final Map<Integer, WarningSchedule> failingLeaders = new HashMap<>();
+    private final ClientWarningRateLimiter schedule = new ClientWarningRateLimiter();
+    private final Map<Integer, ClientWarningRateLimiter> failingLeaders = new HashMap<>();
     private final Map<Integer, String> lastFailures = new TreeMap<>();
 
     /** The warning of each partition without a leader, by the partition's name. */
@@ -46,7 +46,7 @@ public final class QueueWorkerWarnings {
         String warning = "queue " + queue + " gives no records at broker " + leader + ", retrying: " + failure;
         lastFailures.put(leader, warning);
         return failingLeaders
-                .computeIfAbsent(leader, id -> new WarningSchedule())
+                .computeIfAbsent(leader, id -> new ClientWarningRateLimiter())
                 .dueWarnings(Map.of(queue, warning), nowMs);
     }
 

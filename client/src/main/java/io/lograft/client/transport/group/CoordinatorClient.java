@@ -3,7 +3,7 @@ package io.lograft.client.transport.group;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.CallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
-import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
@@ -84,14 +84,14 @@ public final class CoordinatorClient {
             }
         });
         session.metadata().start();
-        return session.calls().callWithRetries(router, RetryRule.HELD_BY_COORDINATOR, timeoutMs);
+        return session.calls().callWithRetries(router, ClientRetryPolicy.HELD_BY_COORDINATOR, timeoutMs);
     }
 
     /** Sends an admin request, which fails fast if there is no cluster. */
     public <Q, R> CompletableFuture<ClientRpcSender.Reply<R>> callAsAdmin(
             ClientRpcSender.Request<Q, R> rpc, long timeoutMs) {
         session.metadata().start();
-        return session.calls().callWithRetries(new AdminRouter<>(rpc), RetryRule.GROUP_OPERATOR, timeoutMs);
+        return session.calls().callWithRetries(new AdminRouter<>(rpc), ClientRetryPolicy.GROUP_OPERATOR, timeoutMs);
     }
 
     /** Makes one attempt once the coordinator is known. {@code done} is always called asynchronously. */

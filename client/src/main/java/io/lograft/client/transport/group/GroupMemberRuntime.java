@@ -1,6 +1,6 @@
 package io.lograft.client.transport.group;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
 import io.lograft.client.core.group.GroupMemberCore;
 import io.lograft.client.core.group.GroupMemberEffect;
@@ -50,7 +50,7 @@ public final class GroupMemberRuntime {
     private final Runnable onStep;
     private final CoordinatorClient coordinator;
     private final GroupMemberCore member;
-    private final Consumer<ClusterView> onView;
+    private final Consumer<ClientMetadataSnapshot> onView;
     private final Queue<ConsumerAssignmentChange> steps = new ConcurrentLinkedQueue<>();
     /** When the application's last poll ended. */
     private volatile long idleSinceMs = GroupMemberEvent.Tick.POLLING;
@@ -191,7 +191,7 @@ public final class GroupMemberRuntime {
         }
 
         @Override
-        public ClusterView view() {
+        public ClientMetadataSnapshot view() {
             return session.metadata().view();
         }
 

@@ -4,7 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
@@ -49,7 +49,7 @@ final class QueueLeaseStreams {
     }
 
     /** Ends the sessions with brokers that no longer lead, and tells the others their partitions. */
-    void assign(Map<PartitionId, ClusterView.Partition> leaders) {
+    void assign(Map<PartitionId, ClientMetadataSnapshot.Partition> leaders) {
         partitions = new HashMap<>();
         leaders.forEach((partition, led) -> partitions
                 .computeIfAbsent(led.leader(), leader -> new ArrayList<>())

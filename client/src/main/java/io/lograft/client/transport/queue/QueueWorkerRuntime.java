@@ -1,6 +1,6 @@
 package io.lograft.client.transport.queue;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.queue.QueueWorkerCore;
 import io.lograft.client.core.queue.QueueWorkerDecision;
 import io.lograft.client.core.queue.QueueWorkerEffect;
@@ -47,9 +47,9 @@ public final class QueueWorkerRuntime {
     private final QueueLeaseStreams streams;
     private final QueueWorkerWarnings warnings;
     private final Consumer<String> onWarning;
-    private final Consumer<ClusterView> viewListener = this::viewChanged;
+    private final Consumer<ClientMetadataSnapshot> viewListener = this::viewChanged;
     private final Map<TopicId, String> topicNames = new HashMap<>();
-    private Map<PartitionId, ClusterView.Partition> leaders = Map.of();
+    private Map<PartitionId, ClientMetadataSnapshot.Partition> leaders = Map.of();
     private long timerMs = Long.MAX_VALUE;
 
     // Guarded by this.
@@ -247,19 +247,19 @@ public final class QueueWorkerRuntime {
 
     // ---- the client's loop
 
-    private void viewChanged(ClusterView view) {
-        Map<PartitionId, ClusterView.Partition> now = new HashMap<>();
+    private void viewChanged(ClientMetadataSnapshot view) {
+        Map<PartitionId, ClientMetadataSnapshot.Partition> now = new HashMap<>();
         Map<TopicPartition, Integer> leadersByName = new HashMap<>();
         for (String name : settings.topics()) {
             view.topic(name).ifPresent(topic -> {
                 topicNames.put(topic.id(), name);
                 for (int number = 0; number < topic.partitions().size(); number++) {
                     // A change of the ISR alone does not touch leases.
-                    ClusterView.Partition led = topic.partitions().get(number);
+                    ClientMetadataSnapshot.Partition led = topic.partitions().get(number);
                     leadersByName.put(new TopicPartition(name, number), led.leader());
                     now.put(
                             new PartitionId(topic.id(), number),
-                            new ClusterView.Partition(led.leader(), led.leaderEpoch()));
+                            new ClientMetadataSnapshot.Partition(led.leader(), led.leaderEpoch()));
                 }
             });
         }

@@ -2,7 +2,7 @@ package io.lograft.client.core.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.ArrayList;
@@ -62,18 +62,18 @@ class RackFollowerSelectorTest {
 
     @Test
     void onlyAnInSyncFollowerIsChosenAndOnlyIfTheLeaderIsElsewhere() {
-        ClusterView view =
-                new ClusterView("c", 1, 1, Map.of(1, in(1, "a"), 2, in(2, "b"), 3, in(3, "a"), 4, in(4, "")), Map.of());
-        ClusterView.Partition partition = new ClusterView.Partition(1, 5, List.of(3, 2, 1, 4));
+        ClientMetadataSnapshot view = new ClientMetadataSnapshot(
+                "c", 1, 1, Map.of(1, in(1, "a"), 2, in(2, "b"), 3, in(3, "a"), 4, in(4, "")), Map.of());
+        ClientMetadataSnapshot.Partition partition = new ClientMetadataSnapshot.Partition(1, 5, List.of(3, 2, 1, 4));
 
         assertThat(view.followerIn("b", partition)).isEqualTo(2);
         assertThat(List.of("a", "c", "")).allMatch(rack -> view.followerIn(rack, partition) == -1);
-        assertThat(view.followerIn("b", new ClusterView.Partition(1, 5, List.of(1, 3))))
+        assertThat(view.followerIn("b", new ClientMetadataSnapshot.Partition(1, 5, List.of(1, 3))))
                 .isEqualTo(-1);
     }
 
-    private static ClusterView.Broker in(int id, String rack) {
-        return new ClusterView.Broker(id, "localhost", 7400, false, rack);
+    private static ClientMetadataSnapshot.Broker in(int id, String rack) {
+        return new ClientMetadataSnapshot.Broker(id, "localhost", 7400, false, rack);
     }
 
     private PartitionFetcherEffect assignAt(int broker) {

@@ -7,7 +7,7 @@ import io.lograft.client.assign.Assignor;
 import io.lograft.client.assign.CooperativeStickyAssignor;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.assign.RangeAssignor;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.group.GroupMemberEffect.Assign;
 import io.lograft.client.core.group.GroupMemberEffect.Call;
 import io.lograft.client.core.group.GroupMemberEffect.Fail;
@@ -385,7 +385,7 @@ class ClassicMembershipTest {
     }
 
     private void start(String instanceId, List<Assignor> assignors) {
-        member = new ClassicMembership(new MembershipConfig("", instanceId, POLL_MS), assignors, HEARTBEAT_MS);
+        member = new ClassicMembership(new GroupMembershipConfig("", instanceId, POLL_MS), assignors, HEARTBEAT_MS);
         on(new ViewChanged(view(4, -1)));
     }
 
@@ -430,18 +430,19 @@ class ClassicMembershipTest {
     }
 
     /** The topics with so many partitions; below 0: there is none. */
-    private static ClusterView view(int orders, int bills) {
-        Map<String, ClusterView.Topic> topics = new HashMap<>();
+    private static ClientMetadataSnapshot view(int orders, int bills) {
+        Map<String, ClientMetadataSnapshot.Topic> topics = new HashMap<>();
         topics.put("orders", topic("orders", ORDERS, orders));
         topics.put("__x", topic("__x", new TopicId(9, 9), 1));
         if (bills >= 0) {
             topics.put("bills", topic("bills", BILLS, bills));
         }
-        return new ClusterView("cluster", 1, 1, Map.of(), topics);
+        return new ClientMetadataSnapshot("cluster", 1, 1, Map.of(), topics);
     }
 
-    private static ClusterView.Topic topic(String name, TopicId id, int partitions) {
-        return new ClusterView.Topic(name, id, Collections.nCopies(partitions, new ClusterView.Partition(1, 1)));
+    private static ClientMetadataSnapshot.Topic topic(String name, TopicId id, int partitions) {
+        return new ClientMetadataSnapshot.Topic(
+                name, id, Collections.nCopies(partitions, new ClientMetadataSnapshot.Partition(1, 1)));
     }
 
     private List<GroupMemberEffect> on(GroupMemberEvent event) {

@@ -41,7 +41,7 @@ class GroupMembershipTest {
     private static final int INTERVAL_MS = 3_000;
     private static final long POLL_MS = 300_000;
 
-    private GroupMembership member = new GroupMembership(new MembershipConfig("m", "", POLL_MS));
+    private GroupMembership member = new GroupMembership(new GroupMembershipConfig("m", "", POLL_MS));
     private long nowMs = 1_000;
 
     @Test
@@ -185,7 +185,7 @@ class GroupMembershipTest {
 
     @Test
     void aStaticMemberLeavesForAWhile() {
-        member = new GroupMembership(new MembershipConfig("m", "host-1", POLL_MS));
+        member = new GroupMembership(new GroupMembershipConfig("m", "host-1", POLL_MS));
         join(5, A);
 
         assertThat(onlySend(on(Unsubscribed.INSTANCE)).memberEpoch()).isEqualTo(GroupMembership.LEAVE_FOR_A_WHILE);
@@ -264,7 +264,7 @@ class GroupMembershipTest {
             this.seed = seed;
             this.random = new Random(seed);
             for (int i = 0; i < 3; i++) {
-                members.add(new GroupMembership(new MembershipConfig("m" + i, "", POLL_MS)));
+                members.add(new GroupMembership(new GroupMembershipConfig("m" + i, "", POLL_MS)));
                 mail.add(new ArrayList<>());
                 read.add(new TreeSet<>());
                 on(i, new Subscribed(ORDERS));

@@ -2,7 +2,7 @@ package io.lograft.client.core.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -279,8 +279,8 @@ class QueueWorkerCoreTest {
         assertThat(core.findViolation().code()).isEqualTo(ErrorCode.INTERNAL);
     }
 
-    private static ClusterView.Partition ledBy(int broker) {
-        return new ClusterView.Partition(broker, broker);
+    private static ClientMetadataSnapshot.Partition ledBy(int broker) {
+        return new ClientMetadataSnapshot.Partition(broker, broker);
     }
 
     /** Records with these keys, from offset 0 on. */

@@ -27,7 +27,7 @@ import java.util.Optional;
 public record BrokerConfig(
         BrokerId brokerId,
         NetworkConfig network,
-        MetadataConfig metadata,
+        MetadataQuorumConfig metadata,
         TopicDefaults topics,
         StorageConfig storage,
         RemoteStorageConfig remote,

@@ -1,7 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.SchemaRegistryHttpClient;
-import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.SimpleApiLimits;
@@ -25,8 +25,8 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
-import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -59,7 +59,7 @@ final class BrokerConfigBuilder {
     }
 
     BrokerConfig build() throws ConfigException {
-        BrokerId brokerId = values.value(ConfigKeys.BROKER_ID);
+        BrokerId brokerId = values.value(BrokerConfigKeys.BROKER_ID);
         NetworkConfig network = network();
         return new BrokerConfig(
                 brokerId,
@@ -73,7 +73,7 @@ final class BrokerConfigBuilder {
                 transactions(),
                 MirrorConfig.of(values),
                 SchemaRegistryConfig.of(values),
-                values.value(ConfigKeys.LISTENERS).rest(),
+                values.value(BrokerConfigKeys.LISTENERS).rest(),
                 simpleApi(),
                 operations(),
                 SecurityConfigParser.read(values, network.kafka(), isPlaintextMeant));
@@ -89,7 +89,7 @@ final class BrokerConfigBuilder {
     }
 
     private OperationsConfig operations() throws ConfigException {
-        Optional<Path> registryFiles = values.optional(ConfigKeys.SCHEMA_REGISTRY_SECURITY_DIR);
+        Optional<Path> registryFiles = values.optional(BrokerConfigKeys.SCHEMA_REGISTRY_SECURITY_DIR);
         return new OperationsConfig(
                 values.optional(OperationsSettingTable.RACK).orElse(""),
                 values.value(ReplicationSettingTable.REPLICA_SELECTOR).equalsIgnoreCase("rack"),
@@ -103,37 +103,37 @@ final class BrokerConfigBuilder {
                 Stream.of(values.value(NetworkSettingTable.ROLES).split(" *, *"))
                         .allMatch(NetworkSettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
                 values.value(TopicSettingTable.DELETES_TOPICS),
-                values.optional(ConfigKeys.SCHEMA_REGISTRY_URL)
+                values.optional(BrokerConfigKeys.SCHEMA_REGISTRY_URL)
                         .map(urls -> new SchemaRegistryHttpClient(urls, registryFiles)));
     }
 
     private NetworkConfig network() throws ConfigException {
-        ListenerAddresses listeners = values.value(ConfigKeys.LISTENERS);
+        ListenerAddresses listeners = values.value(BrokerConfigKeys.LISTENERS);
         HostPort grpc = listeners.grpc();
-        Optional<HostPort> given = values.optional(ConfigKeys.ADVERTISED_ADDRESS);
+        Optional<HostPort> given = values.optional(BrokerConfigKeys.ADVERTISED_ADDRESS);
         HostPort advertised = given.isPresent() ? given.get() : new HostPort(reachableHost(grpc), grpc.port());
         return new NetworkConfig(
                 grpc,
                 listeners.raft(),
                 listeners.http(),
                 advertised,
-                values.optional(ConfigKeys.EXTERNAL_ADDRESSES).orElse(Map.of()),
+                values.optional(BrokerConfigKeys.EXTERNAL_ADDRESSES).orElse(Map.of()),
                 kafka(listeners.kafka()),
                 connections(),
                 values.optional(NetworkSettingTable.THREADS_PER_POOL));
     }
 
-    private ConnectionConfig connections() throws ConfigException {
+    private ConnectionLimitsConfig connections() throws ConfigException {
         Map<String, Integer> overrides =
-                values.optional(ConfigKeys.CONNECTIONS_PER_IP_OVERRIDES).orElse(Map.of());
+                values.optional(BrokerConfigKeys.CONNECTIONS_PER_IP_OVERRIDES).orElse(Map.of());
         int ofAddressMax = values.value(NetworkSettingTable.CONNECTIONS_PER_IP);
         values.require(
                 ofAddressMax > 0 || !overrides.isEmpty(),
                 NetworkSettingTable.CONNECTIONS_PER_IP,
                 "more than 0, unless " + NetworkSettingTable.CONNECTIONS_PER_IP_OVERRIDES.key()
                         + " lets some host connect");
-        return new ConnectionConfig(
-                values.optional(NetworkSettingTable.CONNECTIONS_MAX).orElse(ConnectionConfig.UNLIMITED),
+        return new ConnectionLimitsConfig(
+                values.optional(NetworkSettingTable.CONNECTIONS_MAX).orElse(ConnectionLimitsConfig.UNLIMITED),
                 ofAddressMax,
                 overrides,
                 values.value(NetworkSettingTable.CONNECTION_RATE_MAX),
@@ -142,10 +142,10 @@ final class BrokerConfigBuilder {
     }
 
     private KafkaListenerConfig kafka(List<HostPort> addresses) throws ConfigException {
-        Optional<List<HostPort>> advertised = values.optional(ConfigKeys.ADVERTISED_LISTENERS);
+        Optional<List<HostPort>> advertised = values.optional(BrokerConfigKeys.ADVERTISED_LISTENERS);
         values.require(
                 advertised.isEmpty() || advertised.get().size() == addresses.size(),
-                ConfigKeys.ADVERTISED_LISTENERS,
+                BrokerConfigKeys.ADVERTISED_LISTENERS,
                 "one address for each kafka:// listener, which are " + addresses.size());
         List<KafkaListenerConfig.Listener> listeners = new ArrayList<>();
         for (int i = 0; i < addresses.size(); i++) {
@@ -166,12 +166,12 @@ final class BrokerConfigBuilder {
         return new KafkaListenerConfig(
                 listeners,
                 names,
-                values.isNonDefault(ConfigKeys.LISTENERS),
+                values.isNonDefault(BrokerConfigKeys.LISTENERS),
                 values.value(TopicSettingTable.CREATES_TOPICS));
     }
 
-    private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {
-        Optional<List<VoterAddress>> given = values.optional(ConfigKeys.METADATA_VOTERS);
+    private MetadataQuorumConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {
+        Optional<List<VoterAddress>> given = values.optional(BrokerConfigKeys.METADATA_VOTERS);
         int raftPort = network.raft().port();
         List<VoterAddress> voters = given.isPresent()
                 ? given.get()
@@ -183,7 +183,7 @@ final class BrokerConfigBuilder {
         for (VoterAddress voter : voters) {
             values.require(
                     !voter.broker().equals(brokerId) || voter.raftPort() == raftPort,
-                    ConfigKeys.METADATA_VOTERS,
+                    BrokerConfigKeys.METADATA_VOTERS,
                     "for this broker (" + brokerId.value() + ") the port of its raft:// listener, " + raftPort);
         }
         QuorumTimings usual = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
@@ -202,10 +202,10 @@ final class BrokerConfigBuilder {
                 usual.submitTimeoutMs(),
                 usual.noOpPeriodMs(),
                 usual.snapshotPeriodMs());
-        return new MetadataConfig(
-                values.value(ConfigKeys.METADATA_DIR),
+        return new MetadataQuorumConfig(
+                values.value(BrokerConfigKeys.METADATA_DIR),
                 voters,
-                values.optional(ConfigKeys.BOOTSTRAP_SERVERS).orElse(List.of()),
+                values.optional(BrokerConfigKeys.BOOTSTRAP_SERVERS).orElse(List.of()),
                 values.value(QuorumSettingTable.BOOTSTRAP_ALONE),
                 timings,
                 leaderReturn());
@@ -230,24 +230,24 @@ final class BrokerConfigBuilder {
     private StorageConfig storage() throws ConfigException {
         int segmentBytesMax = values.value(StorageSettingTable.SEGMENT_BYTES);
         // May be above the size of a segment: a batch that is so large has a segment to itself.
-        int messageBytesMax = values.value(RecordSettingTable.MESSAGE_BYTES_MAX);
+        int messageBytesMax = values.value(ProducedRecordSettingTable.MESSAGE_BYTES_MAX);
         LogConfig log = new LogConfig(
                 segmentBytesMax,
                 Duration.ofMillis(values.millisOrHours(StorageSettingTable.ROLL_MS, StorageSettingTable.ROLL_HOURS)),
                 values.value(StorageSettingTable.INDEX_INTERVAL_BYTES),
                 LogTailCacheConfig.DEFAULTS,
-                values.value(RecordSettingTable.PRODUCER_EXPIRY),
+                values.value(ProducedRecordSettingTable.PRODUCER_EXPIRY),
                 new ProducerStateBudget(
-                        values.optional(RecordSettingTable.PRODUCER_STATES_MAX)
+                        values.optional(ProducedRecordSettingTable.PRODUCER_STATES_MAX)
                                 .orElse(ProducerStateBudget.statesOfHeap(
                                         Runtime.getRuntime().maxMemory())),
-                        values.value(RecordSettingTable.PRODUCER_EXPIRY_MIN),
+                        values.value(ProducedRecordSettingTable.PRODUCER_EXPIRY_MIN),
                         Runtime.getRuntime().maxMemory()),
-                LogConfig.Timestamps.of(values.value(RecordSettingTable.TIMESTAMP_TYPE)),
+                LogConfig.Timestamps.of(values.value(ProducedRecordSettingTable.TIMESTAMP_TYPE)),
                 cleanup());
         int cores = Runtime.getRuntime().availableProcessors();
         return new StorageConfig(
-                values.value(ConfigKeys.LOG_DIRS),
+                values.value(BrokerConfigKeys.LOG_DIRS),
                 log,
                 produce(messageBytesMax),
                 values.optional(StorageSettingTable.RECOVERY_THREADS).orElse(cores),
@@ -266,14 +266,14 @@ final class BrokerConfigBuilder {
         return new ProduceRules(
                 messageBytesMax,
                 new CompressionRules(
-                        CompressionRules.typeOf(values.value(RecordSettingTable.COMPRESSION_TYPE)),
+                        CompressionRules.typeOf(values.value(ProducedRecordSettingTable.COMPRESSION_TYPE)),
                         Map.of(
-                                Compression.GZIP, values.value(RecordSettingTable.GZIP_LEVEL),
-                                Compression.LZ4, values.value(RecordSettingTable.LZ4_LEVEL),
-                                Compression.ZSTD, values.value(RecordSettingTable.ZSTD_LEVEL))),
+                                Compression.GZIP, values.value(ProducedRecordSettingTable.GZIP_LEVEL),
+                                Compression.LZ4, values.value(ProducedRecordSettingTable.LZ4_LEVEL),
+                                Compression.ZSTD, values.value(ProducedRecordSettingTable.ZSTD_LEVEL))),
                 new TimestampRules(
-                        values.value(RecordSettingTable.TIMESTAMP_BEFORE_MAX),
-                        values.value(RecordSettingTable.TIMESTAMP_AFTER_MAX)));
+                        values.value(ProducedRecordSettingTable.TIMESTAMP_BEFORE_MAX),
+                        values.value(ProducedRecordSettingTable.TIMESTAMP_AFTER_MAX)));
     }
 
     private CleanupConfig cleanup() throws ConfigException {
@@ -339,7 +339,7 @@ final class BrokerConfigBuilder {
                 values.value(GroupSettingTable.OFFSET_METADATA_BYTES_MAX),
                 Duration.ofMinutes(values.value(GroupSettingTable.OFFSETS_RETENTION_MINUTES))
                         .toMillis(),
-                values.value(RecordSettingTable.MESSAGE_BYTES_MAX),
+                values.value(ProducedRecordSettingTable.MESSAGE_BYTES_MAX),
                 values.value(GroupSettingTable.CONSUMER_SESSION),
                 values.value(GroupSettingTable.CONSUMER_HEARTBEAT),
                 GroupMigrationPolicy.valueOf(

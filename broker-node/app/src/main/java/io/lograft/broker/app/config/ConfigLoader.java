@@ -52,11 +52,11 @@ public final class ConfigLoader {
     private static final Pattern SERVICE_LINK = Pattern.compile(
             "LOGRAFT_([A-Z0-9_]+_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP)(_(PROTO|PORT|ADDR))?)?)");
 
-    private static final Map<String, Setting<?>> KEYS = ConfigKeys.ALL;
+    private static final Map<String, Setting<?>> KEYS = BrokerConfigKeys.ALL;
 
     private static final Set<Setting<?>> PATHS = Set.of(
-            ConfigKeys.LOG_DIRS,
-            ConfigKeys.METADATA_DIR,
+            BrokerConfigKeys.LOG_DIRS,
+            BrokerConfigKeys.METADATA_DIR,
             SecurityConfigParser.DIRECTORY,
             SecurityConfigParser.AUDIT_FILE,
             SaslConfigParser.KEYTAB);
@@ -153,7 +153,7 @@ public final class ConfigLoader {
         Map<String, String> own = new HashMap<>();
         settings.forEach((key, setting) -> own.put(key, LenientPropertyValueParser.plain(setting.text())));
         KafkaEnvironmentVariables variables =
-                KafkaEnvironmentVariables.read(environment, own, hasFile, LocalMachine.real());
+                KafkaEnvironmentVariables.read(environment, own, hasFile, LocalMachineProbe.real());
         variables.settings().forEach((key, text) -> put(key, key, text, KafkaEnvironmentVariables.ORIGIN));
         notes.addAll(variables.notes());
         isPlaintextMeant = variables.namesListeners();

@@ -66,7 +66,7 @@ record KafkaEnvironmentVariables(
      * @param hasFile the broker was started with a properties file
      */
     static KafkaEnvironmentVariables read(
-            Map<String, String> environment, Map<String, String> own, boolean hasFile, LocalMachine machine)
+            Map<String, String> environment, Map<String, String> own, boolean hasFile, LocalMachineProbe machine)
             throws ConfigException {
         Map<String, String> kafka = brokerSettings(environment);
         String enabled = own.getOrDefault(OperationsSettingTable.READS_KAFKA_VARIABLES.key(), "");
@@ -122,10 +122,10 @@ record KafkaEnvironmentVariables(
                 .toList();
     }
 
-    private static ListenerProtocols protocols(Map<String, String> kafka) {
+    private static ListenerSecurityProtocols protocols(Map<String, String> kafka) {
         Map<String, String> unquoted = new TreeMap<>(kafka);
         unquoted.replaceAll((name, value) -> LenientPropertyValueParser.plain(value));
-        return new ListenerProtocols(unquoted);
+        return new ListenerSecurityProtocols(unquoted);
     }
 
     /**
@@ -155,7 +155,7 @@ record KafkaEnvironmentVariables(
             List<String> notes,
             Map<String, String> own,
             boolean setsAddresses,
-            LocalMachine machine)
+            LocalMachineProbe machine)
             throws ConfigException {
         if (kafka.isEmpty()) {
             return new KafkaEnvironmentVariables(new TreeMap<>(), notes, List.of(), false);
@@ -206,7 +206,7 @@ record KafkaEnvironmentVariables(
     }
 
     private static boolean isSetting(String name, String value) {
-        return ConfigKeys.ALL.containsKey(name)
+        return BrokerConfigKeys.ALL.containsKey(name)
                 || KafkaSettingMappings.find(name, value).isPresent();
     }
 
@@ -232,7 +232,7 @@ record KafkaEnvironmentVariables(
 
     /** The log directories by Lograft's own sources. */
     private static List<String> directories(
-            Map<String, String> environment, Map<String, String> own, LocalMachine machine) {
+            Map<String, String> environment, Map<String, String> own, LocalMachineProbe machine) {
         String written = own.getOrDefault(
                 StorageSettingTable.LOG_DIRS.key(),
                 StorageSettingTable.LOG_DIRS.defaultText().orElseThrow());
@@ -252,7 +252,7 @@ record KafkaEnvironmentVariables(
 
     /** Unless the variables open a listener with SASL, only Lograft's own sources decide who has access. */
     private static boolean isAboutSecurity(String name) {
-        Setting<?> setting = ConfigKeys.ALL.get(name);
+        Setting<?> setting = BrokerConfigKeys.ALL.get(name);
         return setting != null && setting.section() == SettingSection.SECURITY;
     }
 

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * cluster, and the others join. That broker first looks for an existing cluster at the other addresses, in case it is
  * empty only because it has lost its disk.
  *
- * <p>Pure, except for calls to {@link LocalMachine}.
+ * <p>Pure, except for calls to {@link LocalMachineProbe}.
  */
 final class KafkaListenerTranslator {
     /** Kafka's settings that only this class reads. */
@@ -67,13 +67,13 @@ final class KafkaListenerTranslator {
     private final Map<String, String> kafka;
     private final BrokerId self;
     private final DiskState diskState;
-    private final LocalMachine machine;
+    private final LocalMachineProbe machine;
     private final Map<String, HostPort> clients = new LinkedHashMap<>();
     private final Map<String, HostPort> own = new HashMap<>();
     private Optional<HostPort> controller = Optional.empty();
 
     private KafkaListenerTranslator(
-            Map<String, String> kafka, BrokerId self, DiskState diskState, LocalMachine machine) {
+            Map<String, String> kafka, BrokerId self, DiskState diskState, LocalMachineProbe machine) {
         this.kafka = kafka;
         this.self = self;
         this.diskState = diskState;
@@ -87,7 +87,7 @@ final class KafkaListenerTranslator {
      * @param kafka the settings under their Kafka keys
      */
     static SortedMap<String, String> of(
-            Map<String, String> kafka, BrokerId self, DiskState diskState, LocalMachine machine) {
+            Map<String, String> kafka, BrokerId self, DiskState diskState, LocalMachineProbe machine) {
         return new KafkaListenerTranslator(kafka, self, diskState, machine).settings();
     }
 
@@ -239,8 +239,8 @@ final class KafkaListenerTranslator {
 
     /** Rejects unsupported security protocols. {@link KafkaSecurityConfigTranslator} checks the SASL listeners. */
     private void checkProtocol(String name) {
-        String protocol = new ListenerProtocols(kafka).of(name);
-        if (!protocol.equals(ListenerProtocols.PLAINTEXT) && !ListenerProtocols.isSasl(protocol)) {
+        String protocol = new ListenerSecurityProtocols(kafka).of(name);
+        if (!protocol.equals(ListenerSecurityProtocols.PLAINTEXT) && !ListenerSecurityProtocols.isSasl(protocol)) {
             throw new IllegalArgumentException(
                     "listeners: " + name + " asks for " + protocol
                             + ", but Lograft does not set security per listener: write PLAINTEXT and set"
@@ -259,8 +259,8 @@ final class KafkaListenerTranslator {
         }
         if (kafka.containsKey("controller.quorum.bootstrap.servers")) {
             String first = bootstrap().getFirst();
-            VoterAddress firstVoter =
-                    named(List.of(MetadataConfig.UNKNOWN_VOTER + "@" + first)).get(0);
+            VoterAddress firstVoter = named(List.of(MetadataQuorumConfig.UNKNOWN_VOTER + "@" + first))
+                    .get(0);
             return Optional.of(List.of(new VoterAddress(
                     isSelf(firstVoter) ? self : firstVoter.broker(),
                     firstVoter.host(),
@@ -315,7 +315,7 @@ final class KafkaListenerTranslator {
     }
 
     private static VoterAddress parseAddress(String entry) {
-        return VoterAddress.parse(MetadataConfig.UNKNOWN_VOTER + "@" + entry);
+        return VoterAddress.parse(MetadataQuorumConfig.UNKNOWN_VOTER + "@" + entry);
     }
 
     private static IntStream grpcPorts(int count) {
@@ -353,7 +353,7 @@ final class KafkaListenerTranslator {
                             + " or five brokers, the same line in each file");
         }
         boolean isSelf = diskState.hasMetadata() || (!diskState.isMember() && !machine.isPortInUse(GRPC_PORT));
-        return new VoterAddress(isSelf ? self : MetadataConfig.UNKNOWN_VOTER, host, GRPC_PORT + 1, GRPC_PORT);
+        return new VoterAddress(isSelf ? self : MetadataQuorumConfig.UNKNOWN_VOTER, host, GRPC_PORT + 1, GRPC_PORT);
     }
 
     /** The usual port of Kafka's controllers, or the next one at which no client is served. */

@@ -40,11 +40,11 @@ final class KafkaSaslConfigTranslator {
     }
 
     /** Returns the settings under Lograft's keys, and records unsupported ones in {@code lines}. */
-    static Map<String, String> translate(ListenerProtocols protocols, KafkaConfigTranslationState lines) {
+    static Map<String, String> translate(ListenerSecurityProtocols protocols, KafkaConfigTranslationState lines) {
         KafkaSaslConfigTranslator sasl = new KafkaSaslConfigTranslator(lines);
         sasl.mechanisms(
-                protocols.forClients(ListenerProtocols.SASL_PLAINTEXT),
-                protocols.forClients(ListenerProtocols.SASL_SSL));
+                protocols.forClients(ListenerSecurityProtocols.SASL_PLAINTEXT),
+                protocols.forClients(ListenerSecurityProtocols.SASL_SSL));
         return sasl.settings;
     }
 

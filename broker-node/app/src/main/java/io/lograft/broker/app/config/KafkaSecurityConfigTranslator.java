@@ -69,13 +69,13 @@ final class KafkaSecurityConfigTranslator {
             List<String> notes) {}
 
     private final Map<String, String> kafka;
-    private final ListenerProtocols protocols;
+    private final ListenerSecurityProtocols protocols;
     private final KafkaConfigTranslationState lines;
     private final List<String> notes = new ArrayList<>();
 
     private KafkaSecurityConfigTranslator(Map<String, String> kafka) {
         this.kafka = kafka;
-        this.protocols = new ListenerProtocols(kafka);
+        this.protocols = new ListenerSecurityProtocols(kafka);
         this.lines = new KafkaConfigTranslationState(kafka);
     }
 
@@ -100,7 +100,7 @@ final class KafkaSecurityConfigTranslator {
 
     private void listeners() {
         // Kafka lets clients use the listener between its brokers too, so that one is no exception.
-        for (String open : protocols.forClients(ListenerProtocols.PLAINTEXT)) {
+        for (String open : protocols.forClients(ListenerSecurityProtocols.PLAINTEXT)) {
             lines.refuseUnlessSet(
                     SECURITY_MODE,
                     protocols.line(),
@@ -108,7 +108,7 @@ final class KafkaSecurityConfigTranslator {
                             + " need it, or set %s to required (they are refused) or to optional (every listener admits"
                             + " them, without TLS, and no ACL is enforced)");
         }
-        List<String> withTls = protocols.forClients(ListenerProtocols.SASL_SSL);
+        List<String> withTls = protocols.forClients(ListenerSecurityProtocols.SASL_SSL);
         if (!withTls.isEmpty()) {
             notes.add("clients of SASL_SSL get the certificate in security.dir; to keep the one that they trust, put it"
                     + " there as public.crt and public.key");

@@ -3,8 +3,8 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.text.JaasEntry;
 import io.lograft.broker.text.LenientPropertyValueParser;
 import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
-import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
@@ -56,7 +56,7 @@ public record KafkaServerProperties(
             "security.inter.broker.protocol", "PLAINTEXT");
 
     private static final String DIRECTORIES = StorageConfig.DIRECTORIES_KEY;
-    private static final String METADATA = MetadataConfig.DIRECTORY_KEY;
+    private static final String METADATA = MetadataQuorumConfig.DIRECTORY_KEY;
 
     public KafkaServerProperties {
         notes = List.copyOf(notes);
@@ -68,7 +68,7 @@ public record KafkaServerProperties(
      *
      * @param overrides {@code KEY=VALUE} of each {@code --override}, which win
      */
-    public static KafkaServerProperties read(Path file, List<String> overrides, LocalMachine machine)
+    public static KafkaServerProperties read(Path file, List<String> overrides, LocalMachineProbe machine)
             throws ConfigException {
         Map<String, String> kafka = new TreeMap<>(PropertiesFile.read(file).settings());
         Set<String> overridden = new TreeSet<>();
@@ -109,12 +109,12 @@ public record KafkaServerProperties(
         return keys;
     }
 
-    static KafkaServerProperties translate(Map<String, String> written, String origin, LocalMachine machine)
+    static KafkaServerProperties translate(Map<String, String> written, String origin, LocalMachineProbe machine)
             throws ConfigException {
         List<String> notes = new ArrayList<>();
         Map<String, String> kafka = normalize(written, origin, notes);
         KafkaSecurityConfigTranslator.Outcome security = KafkaSecurityConfigTranslator.translate(kafka);
-        kafka.keySet().removeIf(name -> security.read().contains(name) && !ConfigKeys.ALL.containsKey(name));
+        kafka.keySet().removeIf(name -> security.read().contains(name) && !BrokerConfigKeys.ALL.containsKey(name));
         checkRequiredValues(kafka, origin);
         if (kafka.containsKey("node.id")
                 && !kafka.get("node.id")
@@ -140,11 +140,11 @@ public record KafkaServerProperties(
         Optional.ofNullable(settings.get(DIRECTORIES))
                 .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs, machine)));
         BrokerId self = ConfigValues.read(
-                ConfigKeys.BROKER_ID,
+                BrokerConfigKeys.BROKER_ID,
                 new SettingValue(
                         settings.getOrDefault(
-                                ConfigKeys.BROKER_ID.key(),
-                                ConfigKeys.BROKER_ID.defaultText().orElseThrow()),
+                                BrokerConfigKeys.BROKER_ID.key(),
+                                BrokerConfigKeys.BROKER_ID.defaultText().orElseThrow()),
                         origin));
         try {
             settings.putAll(KafkaListenerTranslator.of(kafka, self, diskState(settings, machine), machine));
@@ -170,7 +170,7 @@ public record KafkaServerProperties(
                     : LenientPropertyValueParser.plain(text);
             // The value of any other key may be a password.
             if (!plain.equals(text)
-                    && (ConfigKeys.ALL.containsKey(key) || KafkaListenerTranslator.SETTINGS.contains(name))) {
+                    && (BrokerConfigKeys.ALL.containsKey(key) || KafkaListenerTranslator.SETTINGS.contains(name))) {
                 notes.add(name + " from " + origin + " is read as " + plain);
             }
             // Kafka keeps records for ever at any negative retention.
@@ -182,7 +182,7 @@ public record KafkaServerProperties(
         return meant;
     }
 
-    private static String firstDirectory(String directories, LocalMachine machine) {
+    private static String firstDirectory(String directories, LocalMachineProbe machine) {
         String literal = directories.split(",", -1)[0].strip();
         return machine.exists(literal)
                 ? literal
@@ -203,7 +203,8 @@ public record KafkaServerProperties(
         }
     }
 
-    private static KafkaListenerTranslator.DiskState diskState(Map<String, String> settings, LocalMachine machine) {
+    private static KafkaListenerTranslator.DiskState diskState(
+            Map<String, String> settings, LocalMachineProbe machine) {
         String logs = settings.getOrDefault(
                         DIRECTORIES, StorageSettingTable.LOG_DIRS.defaultText().orElseThrow())
                 .split(",", -1)[0]
@@ -225,7 +226,7 @@ public record KafkaServerProperties(
         private final Map<String, List<String>> byReason = new LinkedHashMap<>();
 
         private void take(String name, String value) {
-            if (ConfigKeys.ALL.containsKey(name)) {
+            if (BrokerConfigKeys.ALL.containsKey(name)) {
                 settings.put(name, value);
                 return;
             }
@@ -284,9 +285,9 @@ public record KafkaServerProperties(
                 case "log.retention.minutes" -> Map.of(row.key(), value.startsWith("-") ? value : value + "min");
                 case "log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms" ->
                     Map.of(
-                            RecordSettingTable.TIMESTAMP_BEFORE_MAX.key(),
+                            ProducedRecordSettingTable.TIMESTAMP_BEFORE_MAX.key(),
                             value,
-                            RecordSettingTable.TIMESTAMP_AFTER_MAX.key(),
+                            ProducedRecordSettingTable.TIMESTAMP_AFTER_MAX.key(),
                             value);
                 default -> Map.of(row.key(), value);
             };

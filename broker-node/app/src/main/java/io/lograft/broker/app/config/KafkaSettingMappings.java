@@ -1,9 +1,9 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
-import io.lograft.metadata.setting.RecordSettingTable;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -71,7 +71,7 @@ final class KafkaSettingMappings {
     }
 
     /** The other names that the table of settings has for a broker key: Kafka's, and the topic's. */
-    private static final List<Row> RENAMED = ConfigKeys.ALL.values().stream()
+    private static final List<Row> RENAMED = BrokerConfigKeys.ALL.values().stream()
             .filter(setting -> !setting.key().equals(NetworkSettingTable.BROKER_ID.key()))
             .flatMap(setting -> Stream.of(setting.keys().kafka(), setting.topicKey())
                     .filter(name -> !name.isEmpty())
@@ -102,7 +102,7 @@ final class KafkaSettingMappings {
                     "log.retention.ms=" + NUMBER + "min",
                     "log.retention.minutes"),
             replaced(
-                    RecordSettingTable.TIMESTAMP_BEFORE_MAX.key(),
+                    ProducedRecordSettingTable.TIMESTAMP_BEFORE_MAX.key(),
                     "message.timestamp.before.max.ms and message.timestamp.after.max.ms",
                     "log.message.timestamp.difference.max.ms",
                     "message.timestamp.difference.max.ms"),
@@ -119,7 +119,7 @@ final class KafkaSettingMappings {
             missing(
                     "it is a topic's setting; log.remote.storage.enable=true gives it to new topics",
                     Set.of("false"),
-                    RemoteSettingTable.REMOTE_STORAGE.topicKey()),
+                    RemoteStorageSettingTable.REMOTE_STORAGE.topicKey()),
             missing(
                     "sasl.kerberos.keytab turns on Kerberos, \"lograft security user import\" takes the users of a JAAS"
                             + " entry, sasl.tls.mechanisms limits the mechanisms, and sasl.plaintext.listeners allows SASL"
@@ -253,12 +253,13 @@ final class KafkaSettingMappings {
             String key = ReplicationSettingTable.REPLICA_SELECTOR.key();
             return Optional.of(replaced(key, key + "=rack", name));
         }
-        String asked = value.replace(" ", "").toLowerCase(Locale.ROOT);
+        String requested = value.replace(" ", "").toLowerCase(Locale.ROOT);
         return Stream.of(RENAMED, ROWS)
                 .flatMap(List::stream)
-                .filter(row -> row.covers(name) && !ConfigKeys.ALL.containsKey(name))
+                .filter(row -> row.covers(name) && !BrokerConfigKeys.ALL.containsKey(name))
                 .findFirst()
-                .map(row -> row.compatibleValues().contains(asked) ? new Row(List.of(name), "", "", Set.of()) : row);
+                .map(row ->
+                        row.compatibleValues().contains(requested) ? new Row(List.of(name), "", "", Set.of()) : row);
     }
 
     private static Row renamed(String name, String key) {

@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.model.BrokerId;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public record NetworkConfig(
         HostPort advertised,
         Map<BrokerId, HostPort> external,
         KafkaListenerConfig kafka,
-        ConnectionConfig connections,
+        ConnectionLimitsConfig connections,
         Optional<Integer> threadsPerPool) {
     public NetworkConfig {
         external = Map.copyOf(external);
@@ -42,7 +42,7 @@ public record NetworkConfig(
                 advertised,
                 Map.of(),
                 KafkaListenerConfig.NONE,
-                ConnectionConfig.DEFAULT,
+                ConnectionLimitsConfig.DEFAULT,
                 Optional.empty());
     }
 }

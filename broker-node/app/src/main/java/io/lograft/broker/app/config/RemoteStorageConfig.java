@@ -2,7 +2,7 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.store.S3ConnectionSettings;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -29,13 +29,13 @@ public record RemoteStorageConfig(
         Map<String, String> newTopicSettings) {
 
     static RemoteStorageConfig read(ConfigValues values) throws ConfigException {
-        Optional<String> url = values.optional(RemoteSettingTable.REMOTE_URL);
+        Optional<String> url = values.optional(RemoteStorageSettingTable.REMOTE_URL);
         S3ConnectionSettings s3 = new S3ConnectionSettings(
-                values.optional(RemoteSettingTable.REMOTE_ENDPOINT),
-                values.optional(RemoteSettingTable.REMOTE_REGION),
-                values.optional(RemoteSettingTable.REMOTE_CREDENTIALS),
-                values.optional(RemoteSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")),
-                values.optional(RemoteSettingTable.REMOTE_PROXY));
+                values.optional(RemoteStorageSettingTable.REMOTE_ENDPOINT),
+                values.optional(RemoteStorageSettingTable.REMOTE_REGION),
+                values.optional(RemoteStorageSettingTable.REMOTE_CREDENTIALS),
+                values.optional(RemoteStorageSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")),
+                values.optional(RemoteStorageSettingTable.REMOTE_PROXY));
         Optional<String> fault = url.flatMap(s3::faultWith);
         if (fault.isPresent()) {
             throw new ConfigException(fault.get());
@@ -43,23 +43,23 @@ public record RemoteStorageConfig(
         return new RemoteStorageConfig(
                 url,
                 s3,
-                values.optional(RemoteSettingTable.REMOTE_CACHE_BYTES),
-                values.optional(RemoteSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
-                values.optional(RemoteSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),
-                values.value(RemoteSettingTable.REMOTE_DELETE_DELAY),
-                values.value(RemoteSettingTable.REMOTE_BACKUP_INTERVAL),
+                values.optional(RemoteStorageSettingTable.REMOTE_CACHE_BYTES),
+                values.optional(RemoteStorageSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.optional(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.value(RemoteStorageSettingTable.REMOTE_DELETE_DELAY),
+                values.value(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL),
                 TierConfig.ofBroker(
-                        values.value(RemoteSettingTable.LOCAL_RETENTION_MS),
-                        values.value(RemoteSettingTable.LOCAL_RETENTION_BYTES)),
+                        values.value(RemoteStorageSettingTable.LOCAL_RETENTION_MS),
+                        values.value(RemoteStorageSettingTable.LOCAL_RETENTION_BYTES)),
                 newTopicSettings(values));
     }
 
     private static Map<String, String> newTopicSettings(ConfigValues values) throws ConfigException {
-        boolean tiers = values.value(RemoteSettingTable.TIERS_NEW_TOPICS);
+        boolean tiers = values.value(RemoteStorageSettingTable.TIERS_NEW_TOPICS);
         values.require(
-                !tiers || values.optional(RemoteSettingTable.REMOTE_URL).isPresent(),
-                RemoteSettingTable.TIERS_NEW_TOPICS,
-                "false, unless " + RemoteSettingTable.REMOTE_URL.key() + " is set");
-        return tiers ? Map.of(RemoteSettingTable.REMOTE_STORAGE.topicKey(), "true") : Map.of();
+                !tiers || values.optional(RemoteStorageSettingTable.REMOTE_URL).isPresent(),
+                RemoteStorageSettingTable.TIERS_NEW_TOPICS,
+                "false, unless " + RemoteStorageSettingTable.REMOTE_URL.key() + " is set");
+        return tiers ? Map.of(RemoteStorageSettingTable.REMOTE_STORAGE.topicKey(), "true") : Map.of();
     }
 }

@@ -16,10 +16,10 @@ public record SchemaRegistryConfig(Optional<HostPort> listener, boolean isRequir
 
     /** A broker that names another registry leaves the default port to it, as that one may start later. */
     static SchemaRegistryConfig of(ConfigValues values) throws ConfigException {
-        boolean isExplicit = values.isNonDefault(ConfigKeys.LISTENERS);
-        boolean hasOther = values.optional(ConfigKeys.SCHEMA_REGISTRY_URL).isPresent();
+        boolean isExplicit = values.isNonDefault(BrokerConfigKeys.LISTENERS);
+        boolean hasOther = values.optional(BrokerConfigKeys.SCHEMA_REGISTRY_URL).isPresent();
         Optional<HostPort> listener =
-                values.value(ConfigKeys.LISTENERS).registry().filter(listed -> isExplicit || !hasOther);
+                values.value(BrokerConfigKeys.LISTENERS).registry().filter(listed -> isExplicit || !hasOther);
         return new SchemaRegistryConfig(
                 listener,
                 listener.filter(listed -> listed.port() != USUAL_PORT).isPresent(),

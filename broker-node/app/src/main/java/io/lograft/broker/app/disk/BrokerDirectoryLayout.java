@@ -2,7 +2,7 @@ package io.lograft.broker.app.disk;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
-import io.lograft.broker.app.config.MetadataConfig;
+import io.lograft.broker.app.config.MetadataQuorumConfig;
 import io.lograft.broker.app.config.StorageConfig;
 import io.lograft.broker.app.process.ProcessIdentity;
 import io.lograft.broker.log.LogDirectory;
@@ -52,7 +52,8 @@ public final class BrokerDirectoryLayout {
         for (Path directory : config.storage().directories()) {
             refuseKafkaDirectory(StorageConfig.DIRECTORIES_KEY, directory);
         }
-        refuseKafkaDirectory(MetadataConfig.DIRECTORY_KEY, config.metadata().directory());
+        refuseKafkaDirectory(
+                MetadataQuorumConfig.DIRECTORY_KEY, config.metadata().directory());
         List<Path> all = new ArrayList<>(config.storage().directories());
         if (!isShared(config)) {
             all.add(config.metadata().directory());
@@ -76,7 +77,7 @@ public final class BrokerDirectoryLayout {
             throw unusable;
         }
         if (config.isVoter()) {
-            prepare(MetadataConfig.DIRECTORY_KEY, metadataDirectory(config));
+            prepare(MetadataQuorumConfig.DIRECTORY_KEY, metadataDirectory(config));
         }
         MissingMountChecker.OF_MACHINE.recordMounts(all);
     }

@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reserves disk space in a ballast file, {@code .reserve}, and frees it when the disk fills up. The broker can then
- * still start, and write its registration, metadata and checkpoints. Records never use this space: {@code DiskBudget}
- * rejects them much earlier, so only another program can fill the disk. Used by one thread at a time.
+ * still start, and write its registration, metadata and checkpoints. Records never use this space:
+ * {@code DiskSpaceBudget} rejects them much earlier, so only another program can fill the disk. Used by one thread at a
+ * time.
  */
 public final class DiskReserve {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);

@@ -17,7 +17,7 @@ import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.http.HealthAndMetricsEndpoints;
-import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.rest.RestApi;
@@ -65,7 +65,7 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
     private final AtomicReference<ServingStatus> published = new AtomicReference<>();
     private GrpcAuthInterceptor gate;
     private Server server;
-    private HttpPort http;
+    private HttpListener http;
 
     /**
      * Creates the listeners without opening their ports.
@@ -172,7 +172,7 @@ public final class GrpcAndHttpListeners implements AutoCloseable {
                         HealthAndMetricsEndpoints.metrics(
                                 scrape, security.httpAuthenticator(), security.unreadResponses()));
         console.accept(routes);
-        http = new HttpPort(
+        http = new HttpListener(
                 security.transport(),
                 security.tls(),
                 address(network.http()),

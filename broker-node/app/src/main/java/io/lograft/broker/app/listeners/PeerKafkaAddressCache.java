@@ -32,8 +32,8 @@ final class PeerKafkaAddressCache {
         responses.values().removeIf(CompletableFuture::isCompletedExceptionally);
         live.forEach(broker -> responses.computeIfAbsent(
                 broker,
-                asked -> peers.call(
-                        asked.id(), ControllerServiceGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance())));
+                requested -> peers.call(
+                        requested.id(), ControllerServiceGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance())));
     }
 
     /** Returns a broker's addresses, or none until it has responded. */

@@ -7,11 +7,11 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.console.ConsoleAccessPolicy;
-import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.rest.RestApi;
 import io.lograft.broker.transport.ConnectionAdmission;
-import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientUsageKey;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ public final class RestEndpoint implements AutoCloseable {
     private final BrokerConfig config;
     private final SecurityWiring security;
     private final Executor threads;
-    private HttpPort port;
+    private HttpListener port;
 
     public RestEndpoint(BrokerConfig config, SecurityWiring security, Consumer<Throwable> fatal) {
         this.config = config;
@@ -54,13 +54,14 @@ public final class RestEndpoint implements AutoCloseable {
         RestApi api = new RestApi(
                 security.authorizer(),
                 new RestApi.Senders(
-                        request -> security.httpAuthenticator().withoutCookie(ClientKey.REST, request), names::mayRead),
+                        request -> security.httpAuthenticator().withoutCookie(ClientUsageKey.REST, request),
+                        names::mayRead),
                 services,
                 security.transport().admission().budgets());
         TenantFairSharePool bodies = TenantFairSharePool.withShare(
                 Math.max(2L * RestApi.BODY_BYTES_MAX, Runtime.getRuntime().maxMemory() / HEAP_PARTS));
         try {
-            port = new HttpPort(
+            port = new HttpListener(
                     security.transport(),
                     security.tls(),
                     GrpcAndHttpListeners.address(listener),

@@ -4,7 +4,7 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.SchemaRegistryConfig;
 import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.concurrent.ThreadPerTask;
-import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.HttpListener;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.schema.rest.SchemaRegistryRestHandler;
 import io.lograft.broker.transport.ConnectionAdmission;
@@ -24,7 +24,7 @@ public final class SchemaRegistryEndpoint implements AutoCloseable {
     private final SchemaRegistryConfig config;
     private final SecurityWiring security;
     private final Executor threads;
-    private HttpPort port;
+    private HttpListener port;
 
     public SchemaRegistryEndpoint(SchemaRegistryConfig config, SecurityWiring security, Consumer<Throwable> fatal) {
         this.config = config;
@@ -41,7 +41,7 @@ public final class SchemaRegistryEndpoint implements AutoCloseable {
         HttpRouter routes =
                 new HttpRouter().otherwise(front).takingBodiesUpTo(SchemaRegistryRestHandler.BODY_BYTES_MAX);
         try {
-            port = new HttpPort(
+            port = new HttpListener(
                     security.transport(),
                     security.tls(),
                     GrpcAndHttpListeners.address(listener),

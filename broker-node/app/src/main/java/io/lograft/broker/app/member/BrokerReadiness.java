@@ -1,7 +1,7 @@
 package io.lograft.broker.app.member;
 
 import io.lograft.broker.http.HealthAndMetricsEndpoints;
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.ReplicaHealthLevel;
@@ -25,7 +25,7 @@ public final class BrokerReadiness {
     private volatile String fault = "";
     private volatile Supplier<String> note = () -> "";
     private volatile Supplier<String> quorumMissing = () -> "";
-    private volatile Supplier<Set<StartupWait>> quorumWaits = Set::of;
+    private volatile Supplier<Set<StartupWaitReason>> quorumWaits = Set::of;
     private volatile Supplier<String> voterBlockedReason = () -> "";
     private volatile Supplier<String> lagging = () -> "";
     private volatile Supplier<String> stopBlockedReason = () -> "";
@@ -57,7 +57,7 @@ public final class BrokerReadiness {
     }
 
     /** Sets the source of what the broker's voter waits for before it starts. */
-    public void quorumWaitsFrom(Supplier<Set<StartupWait>> source) {
+    public void quorumWaitsFrom(Supplier<Set<StartupWaitReason>> source) {
         quorumWaits = source;
     }
 
@@ -142,9 +142,9 @@ public final class BrokerReadiness {
         } else if (!isFinal) {
             String missing = quorumMissing.get();
             now = (isRecovering ? RECOVERING : now) + (missing.isEmpty() ? "" : ": " + missing);
-            Set<StartupWait> waits = new HashSet<>(quorumWaits.get());
+            Set<StartupWaitReason> waits = new HashSet<>(quorumWaits.get());
             if (isRecovering) {
-                waits.add(StartupWait.LOG_RECOVERY);
+                waits.add(StartupWaitReason.LOG_RECOVERY);
             }
             return new HealthAndMetricsEndpoints.State(false, now, waits);
         }

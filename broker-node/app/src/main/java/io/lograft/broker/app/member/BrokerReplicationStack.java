@@ -5,7 +5,7 @@ import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.IsrProposalSender;
 import io.lograft.broker.cluster.LiveBrokerNotifier;
 import io.lograft.broker.cluster.ReplicaDefaults;
-import io.lograft.broker.cluster.ReplicaMetadataPublisher;
+import io.lograft.broker.cluster.ReplicaMetadataApplier;
 import io.lograft.broker.cluster.session.BrokerSessionEffect;
 import io.lograft.broker.cluster.session.BrokerSessionEvent;
 import io.lograft.broker.concurrent.Clock;
@@ -26,18 +26,18 @@ import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
-import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
-import io.lograft.broker.replica.runtime.JournalDriver;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.JournalFlushBatcher;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaControllerPort;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
 import io.lograft.broker.replica.runtime.RetentionSchedule;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
-import io.lograft.broker.transport.Dialer;
+import io.lograft.broker.transport.BrokerChannelFactory;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.vitals.BrokerHealthSampler;
 import io.lograft.broker.vitals.PeerReachabilityMonitor;
@@ -86,7 +86,7 @@ public final class BrokerReplicationStack {
     public record Environment(
             ThreadSource threads,
             Clock clock,
-            Dialer dialer,
+            BrokerChannelFactory dialer,
             LockedLogDirectories storages,
             BrokerMetrics metrics,
             BiConsumer<VoterSet, Set<BrokerId>> voters,
@@ -108,10 +108,10 @@ public final class BrokerReplicationStack {
     private final EventLoop loop;
     private final BrokerReadiness readiness;
     private final BrokerSession session;
-    private final PartitionRegistry registry = new PartitionRegistry();
+    private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private final TransactionCoordinatorPort coordinatorPort = new TransactionCoordinatorPort();
     private final PeerChannels peers;
-    private final LeaderConnections leaders;
+    private final FollowerToLeaderStreams leaders;
     private final ReplicationServer followers;
     private final LogDirectoryRegistry hosts;
     private final HostedReplicas replicas;
@@ -139,7 +139,7 @@ public final class BrokerReplicationStack {
                 environment.dialer(),
                 () -> session.image().clusterId(),
                 new MetadataImageLookup(session::image)::address);
-        leaders = new LeaderConnections(loop, peers, registry, this::hello);
+        leaders = new FollowerToLeaderStreams(loop, peers, registry, this::hello);
         session.addListener(new LiveBrokerNotifier(self, leaders::keepOpen));
         followers = new ReplicationServer(session::clusterId, registry);
         hosts = new LogDirectoryRegistry(loop, environment.storages(), environment.fatal());
@@ -169,7 +169,7 @@ public final class BrokerReplicationStack {
                 settings.maintenance().scrub());
         followers.verifyBy(scrubs::verify);
         replicas.repairBy(scrubs::offer);
-        ReplicaMetadataPublisher feed = new ReplicaMetadataPublisher(self, replicas, settings.defaults());
+        ReplicaMetadataApplier feed = new ReplicaMetadataApplier(self, replicas, settings.defaults());
         startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
         relay.attach(startup);
     }
@@ -183,10 +183,10 @@ public final class BrokerReplicationStack {
                 settings.replica(),
                 settings.maintenance().recoveryThreads(),
                 new RetentionSchedule(settings.maintenance().retentionCheckMs(), clocks::isTrusted),
-                new JournalDriver.Settings(
+                new JournalFlushBatcher.Settings(
                         settings.journal(), () -> session.image().supports(Feature.JOURNAL)));
         for (LockedLogDirectory storage : environment.storages().opened()) {
-            DiskBudget diskBudget = new DiskBudget();
+            DiskSpaceBudget diskBudget = new DiskSpaceBudget();
             ReplicaDependencies dependencies = new ReplicaDependencies(
                     followers,
                     leaders,
@@ -249,7 +249,7 @@ public final class BrokerReplicationStack {
         return session;
     }
 
-    public PartitionRegistry registry() {
+    public LocalReplicaRegistry registry() {
         return registry;
     }
 
@@ -262,7 +262,7 @@ public final class BrokerReplicationStack {
         return peers;
     }
 
-    public LeaderConnections leaders() {
+    public FollowerToLeaderStreams leaders() {
         return leaders;
     }
 

@@ -86,6 +86,6 @@ final class BrokerSessionEventDispatcher implements BrokerSessionListener {
     public void refused(RemoteError error) {
         LOG.error("the controller refuses this broker: {}: {}", error.code(), error.message());
         readiness.broken(error.code() + ": " + error.message());
-        fatal.accept(new BrokerRefusedException(error.code(), error.message()));
+        fatal.accept(new RegistrationRefusedException(error.code(), error.message()));
     }
 }

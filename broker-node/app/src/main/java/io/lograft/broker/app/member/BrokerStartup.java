@@ -1,9 +1,9 @@
 package io.lograft.broker.app.member;
 
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.cluster.ImageListener;
 import io.lograft.broker.cluster.LostReplicaFinder;
-import io.lograft.broker.cluster.ReplicaMetadataPublisher;
+import io.lograft.broker.cluster.MetadataImageListener;
+import io.lograft.broker.cluster.ReplicaMetadataApplier;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.host.HostedReplicas;
 import io.lograft.broker.host.LogDirectoryRegistry;
@@ -13,7 +13,7 @@ import io.lograft.broker.host.UnclaimedLogPreserver;
 import io.lograft.broker.host.life.ReplicaLifecycle;
 import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * each log directory, and requests unfencing with the list of its lost (damaged or outdated) replicas. A directory that
  * has lost data stores the epoch only after the broker is unfenced. Owned by: metadata loop.
  */
-final class BrokerStartup implements ImageListener {
+final class BrokerStartup implements MetadataImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
 
     private static final long RETRY_MS = 1_000;
@@ -48,8 +48,8 @@ final class BrokerStartup implements ImageListener {
     private final LogDirectoryRegistry hosts;
     private final HostedReplicas replicas;
     private final LogDirectoryStatusReporter reporter;
-    private final ReplicaMetadataPublisher feed;
-    private final LeaderConnections leaders;
+    private final ReplicaMetadataApplier feed;
+    private final FollowerToLeaderStreams leaders;
     private final BrokerReadiness readiness;
 
     private CompletableFuture<Void> mayJoin;
@@ -60,8 +60,8 @@ final class BrokerStartup implements ImageListener {
     record Parts(
             LogDirectoryRegistry hosts,
             HostedReplicas replicas,
-            ReplicaMetadataPublisher feed,
-            LeaderConnections leaders) {}
+            ReplicaMetadataApplier feed,
+            FollowerToLeaderStreams leaders) {}
 
     BrokerStartup(BrokerSession session, EventLoop loop, Parts parts, BrokerReadiness readiness) {
         this.self = session.registration().id();

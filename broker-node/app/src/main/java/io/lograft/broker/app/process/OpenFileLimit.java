@@ -3,8 +3,8 @@ package io.lograft.broker.app.process;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.StorageConfig;
-import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.broker.budget.ConnectionLimits;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.log.io.OpenFileCache;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public final class OpenFileLimit {
         long sockets = socketsMax(configuredFiles, limit(), networkThreads);
         ConnectionLimits limits =
                 ConnectionLimits.of(sockets, Runtime.getRuntime().maxMemory(), clientsMax);
-        if (clientsMax != ConnectionConfig.UNLIMITED && limits.clientsMax() < clientsMax) {
+        if (clientsMax != ConnectionLimitsConfig.UNLIMITED && limits.clientsMax() < clientsMax) {
             LOG.warn(
                     "max.connections={} does not fit the limit on open files; clients may have {} connections until you raise ulimit -n",
                     clientsMax,

@@ -38,7 +38,7 @@ public record ProcessIdentity(long pid, long startedAtMs, String startedInBoot) 
     private static String startedInBoot(long pid) {
         try {
             String line = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
-            return Files.readString(BOOT_ID).strip() + "/" + ProcessState.startTicks(line);
+            return Files.readString(BOOT_ID).strip() + "/" + OsProcessState.startTicks(line);
         } catch (IOException unknown) {
             return ""; // Another system than Linux, or the process has ended.
         }
@@ -75,11 +75,11 @@ public record ProcessIdentity(long pid, long startedAtMs, String startedInBoot) 
 
     private static boolean hasEnded(ProcessHandle process) {
         long deadlineNs = System.nanoTime() + DYING_NS_MAX;
-        ProcessState state = ProcessState.of(process);
-        while (state == ProcessState.DYING && System.nanoTime() - deadlineNs < 0) {
+        OsProcessState state = OsProcessState.of(process);
+        while (state == OsProcessState.DYING && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(POLL_NS);
-            state = ProcessState.of(process);
+            state = OsProcessState.of(process);
         }
-        return state == ProcessState.ENDED;
+        return state == OsProcessState.ENDED;
     }
 }

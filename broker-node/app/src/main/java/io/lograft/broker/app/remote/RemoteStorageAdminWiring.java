@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * threads, so it delays no upload or read.
  */
 public record RemoteStorageAdminWiring(
-        RemoteStorage remote, RemoteStorageConfig config, BrokerReplicationStack member, ThreadSource threads) {
+        RemoteStorageWiring remote, RemoteStorageConfig config, BrokerReplicationStack member, ThreadSource threads) {
     private static final int PROBE_THREADS = 4;
     private static final int VERIFICATION_THREADS = 16;
 
@@ -31,7 +31,7 @@ public record RemoteStorageAdminWiring(
             Consumer<Throwable> fatal) {
         String url = config.url().orElse("");
         Clock clock = member.clocks();
-        RemoteStorageStatusReporter facts = new RemoteStorageStatusReporter(
+        RemoteStorageStatusReporter status = new RemoteStorageStatusReporter(
                 state.self(),
                 url,
                 remote.store(),
@@ -41,7 +41,7 @@ public record RemoteStorageAdminWiring(
                 config.deleteDelay().toMillis());
         return new RemoteStorageServiceApi(
                 new RemoteStorageStatusCollector(
-                        state, facts, member.peers(), threads.workers("storage-status", 1), clock::wallMs),
+                        state, status, member.peers(), threads.workers("storage-status", 1), clock::wallMs),
                 new ObjectStoreProbe(
                         state.self(), url, remote.unguardedCallsOn(threads.workers("probe", PROBE_THREADS)), clock),
                 new BucketVerifier(

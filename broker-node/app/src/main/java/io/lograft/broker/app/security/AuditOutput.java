@@ -29,7 +29,7 @@ final class AuditOutput implements AuditSink, AutoCloseable {
 
     private final ContextBase context = new ContextBase();
     private final AsyncAppenderBase<Runnable> queue = new AsyncAppenderBase<>();
-    private final Optional<AuditFile> files;
+    private final Optional<AuditLogFileWriter> files;
     private final Consumer<String> output;
     private volatile Thread writer;
 
@@ -60,14 +60,14 @@ final class AuditOutput implements AuditSink, AutoCloseable {
         @Override
         public void stop() {
             super.stop();
-            files.ifPresent(AuditFile::flush);
-            files.ifPresent(AuditFile::close);
+            files.ifPresent(AuditLogFileWriter::flush);
+            files.ifPresent(AuditLogFileWriter::close);
         }
     }
 
-    private static AuditFile open(Path file, long fileBytesMax) throws ConfigException {
+    private static AuditLogFileWriter open(Path file, long fileBytesMax) throws ConfigException {
         try {
-            return new AuditFile(
+            return new AuditLogFileWriter(
                     file,
                     fileBytesMax,
                     line -> LoggerFactory.getLogger(AuditOutput.class).error("audit: {}", line));

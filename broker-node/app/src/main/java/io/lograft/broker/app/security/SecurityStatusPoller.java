@@ -35,11 +35,11 @@ final class SecurityStatusPoller implements AutoCloseable {
                 .voters()
                 .forEach(voter ->
                         voters.put(voter.broker(), InetSocketAddress.createUnresolved(voter.host(), voter.grpcPort())));
-        MetadataImageLookup facts = new MetadataImageLookup(image);
+        MetadataImageLookup metadata = new MetadataImageLookup(image);
         channels = new PeerChannels(
                 transport,
                 () -> image.get().clusterId(),
-                broker -> facts.address(broker).or(() -> Optional.ofNullable(voters.get(broker))));
+                broker -> metadata.address(broker).or(() -> Optional.ofNullable(voters.get(broker))));
     }
 
     /**

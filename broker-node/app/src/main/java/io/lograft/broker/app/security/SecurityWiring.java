@@ -21,7 +21,7 @@ import io.lograft.broker.app.config.SecurityConfig;
 import io.lograft.broker.app.disk.BrokerDirectoryLayout;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
@@ -30,9 +30,9 @@ import io.lograft.broker.http.HttpResponseMemoryLimiter;
 import io.lograft.broker.kafka.connection.KafkaChannelInitializer;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.service.AccessChangeService;
-import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.LeaderReadinessGate;
+import io.lograft.broker.service.MetadataCommandSubmitter;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.BrokerTls;
 import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.GrpcTransport;
@@ -90,7 +90,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final Optional<BrokerTls> tls;
     private final GrpcTransport transport;
     private final HttpAuthenticator authenticator;
-    private final SecurityStatusPoller survey;
+    private final SecurityStatusPoller statusPoller;
     private final Set<String> meteredUsers = new HashSet<>();
     private final PlaintextBrokerAllowList plaintextPeers = new PlaintextBrokerAllowList(Clock.SYSTEM);
 
@@ -120,7 +120,7 @@ public final class SecurityWiring implements AutoCloseable {
         passwordWorker = new BlockingTaskPool("passwords", 1, fatal);
         tokenWorker = new BlockingTaskPool("tokens", 1, fatal);
         fileWorker = new BlockingTaskPool("certificates", 1, fatal);
-        ConnectionConfig connections = config.network().connections();
+        ConnectionLimitsConfig connections = config.network().connections();
         credentialAuth = new CredentialAuthenticator(
                 authorizer,
                 security.tokens().isPresent()
@@ -142,7 +142,7 @@ public final class SecurityWiring implements AutoCloseable {
                 authorizer.isEnforcing() ? Optional.of(ConnectionAdmission.AUTHENTICATION_TIMEOUT) : Optional.empty());
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
         authenticator = new HttpAuthenticator(config.brokerId(), credentialAuth, certificates);
-        survey = new SecurityStatusPoller(config, image, transport);
+        statusPoller = new SecurityStatusPoller(config, image, transport);
     }
 
     private static BrokerCertificates read(Path directory, BrokerConfig config, Supplier<ClusterImage> image)
@@ -189,7 +189,8 @@ public final class SecurityWiring implements AutoCloseable {
         certificates.ifPresent(own -> fileWorker.execute(own::tick));
         certificates.ifPresent(own -> meter(own.users(), metrics));
         if (mode == SecurityMode.REQUIRED && plaintextPeers.shouldPoll()) {
-            survey.pollEach()
+            statusPoller
+                    .pollEach()
                     .forEach(pending -> pending.thenAccept(response -> response.ifPresent(peer -> plaintextPeers.record(
                             peer.getBrokerId(), peer.getMode().equals(SecurityMode.OPTIONAL.word())))));
         }
@@ -239,13 +240,14 @@ public final class SecurityWiring implements AutoCloseable {
         return authenticator;
     }
 
-    public BindableService service(CommandSubmitter controller) {
-        return new SecurityServiceApi(authorizer, new AccessChangeService(controller), survey::pollAll);
+    public BindableService service(MetadataCommandSubmitter controller) {
+        return new SecurityServiceApi(authorizer, new UserAclQuotaChangeService(controller), statusPoller::pollAll);
     }
 
     /** Why the metadata version must not be raised yet, by the first broker that knows a reason. */
     public CompletableFuture<Optional<String>> upgradeBlockedReason() {
-        return survey.pollAll()
+        return statusPoller
+                .pollAll()
                 .thenApply(brokers -> brokers.stream()
                         .filter(broker -> !broker.getUpgradeObstacle().isEmpty())
                         .map(broker -> "at broker " + broker.getBrokerId() + ", " + broker.getUpgradeObstacle())
@@ -342,7 +344,7 @@ public final class SecurityWiring implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
-        survey.close();
+        statusPoller.close();
         Stream.of(passwordWorker, tokenWorker, fileWorker).forEach(BlockingTaskPool::close);
         auditOutput.ifPresent(AuditOutput::close);
     }

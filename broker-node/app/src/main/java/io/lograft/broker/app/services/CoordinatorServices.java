@@ -3,8 +3,8 @@ package io.lograft.broker.app.services;
 import io.lograft.broker.app.config.GroupConfig;
 import io.lograft.broker.app.config.TransactionConfig;
 import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.cluster.BrokerProducerIdAllocator;
 import io.lograft.broker.cluster.BrokerSession;
-import io.lograft.broker.cluster.ProducerIdBlockAllocator;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.service.GroupCoordinatorService;
@@ -38,14 +38,14 @@ public final class CoordinatorServices {
      */
     public CoordinatorServices(
             GrpcServiceFactory.Parts parts,
-            PartitionServices partitions,
+            ProduceAndFetchServices partitions,
             EventLoopGroup queueLoops,
             BiPredicate<String, String> mayRead) {
         BrokerSession session = parts.session();
         BrokerId self = parts.config().brokerId();
         FreshMetadataBarrier barrier = partitions.barrier();
         CoordinatorTopic offsetsTopic = offsetsTopic(parts);
-        producerIds = new ProducerIdBlockAllocator(self, session)::next;
+        producerIds = new BrokerProducerIdAllocator(self, session)::next;
         groups = new GroupCoordinatorService(parts.coordinators(), offsetsTopic, barrier);
         transactionCoordinators = TransactionCoordinatorRuntime.attach(
                 new TransactionCoordinatorRuntime.Cluster(

@@ -7,9 +7,9 @@ import io.lograft.broker.api.fetch.FetchSendBufferLimiter;
 import io.lograft.broker.api.fetch.FetchServiceApi;
 import io.lograft.broker.api.fetch.GrpcFetchSession;
 import io.lograft.broker.api.group.GroupServiceApi;
-import io.lograft.broker.api.leadership.FencingHistory;
-import io.lograft.broker.api.leadership.LeadershipOperations;
-import io.lograft.broker.api.leadership.ReassignmentOperations;
+import io.lograft.broker.api.leadership.BrokerFencingHistory;
+import io.lograft.broker.api.leadership.LeadershipAdminOperations;
+import io.lograft.broker.api.leadership.ReassignmentAdminOperations;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.api.metadata.MetadataWatches;
 import io.lograft.broker.api.metadata.ReplicaLogStateCollector;
@@ -21,7 +21,7 @@ import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.api.queue.QueueSettingsView;
 import io.lograft.broker.api.queue.RedriveOffsetCommitter;
 import io.lograft.broker.api.quorum.QuorumAdmin;
-import io.lograft.broker.api.quorum.QuorumMessages;
+import io.lograft.broker.api.quorum.QuorumStatusMessages;
 import io.lograft.broker.api.remote.RemoteStorageConfigChecker;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
@@ -35,21 +35,21 @@ import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.EffectiveSettingResolver;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
+import io.lograft.broker.service.MetadataCommandSubmitter;
+import io.lograft.broker.service.MetadataPropagationSubmitter;
 import io.lograft.broker.service.PartitionAdminService;
-import io.lograft.broker.service.PropagationAwaitingSubmitter;
-import io.lograft.broker.service.RemoteStorageGuard;
-import io.lograft.broker.service.SettingLimits;
-import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.TimeoutCommandSubmitter;
+import io.lograft.broker.service.RemoteStorageEnableGuard;
+import io.lograft.broker.service.SettingLimitChecker;
+import io.lograft.broker.service.TimedMetadataCommandSubmitter;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicDeletionGuard;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.model.BrokerId;
@@ -64,28 +64,28 @@ public final class GrpcServiceFactory {
     /** The broker components on which the services are built. */
     public record Parts(
             BrokerConfig config,
-            SettingSources settings,
+            EffectiveSettingResolver settings,
             BrokerSession session,
             ControllerNode controller,
-            PartitionRegistry registry,
+            LocalReplicaRegistry registry,
             ReplicationServer followers,
             Clients clients,
-            LogDirectoryOperations directories) {
+            LogDirectoryAdminOperations directories) {
         public ClusterState state() {
             return SessionBackedClusterState.of(config, session);
         }
 
-        public MetadataImageLookup facts() {
-            return clients.facts();
+        public MetadataImageLookup metadata() {
+            return clients.metadata();
         }
 
         /**
          * Returns the submitter that sends clients' metadata changes to the controller, and waits until the live
          * brokers have applied them.
          */
-        public PropagationAwaitingSubmitter clientCommands() {
+        public MetadataPropagationSubmitter clientCommands() {
 
-            return new PropagationAwaitingSubmitter(
+            return new MetadataPropagationSubmitter(
                     session::submit,
                     session.requestTimeoutMs(),
                     config.brokerId(),
@@ -103,18 +103,18 @@ public final class GrpcServiceFactory {
          * Returns the submitter for topic changes, which also checks that deletion is enabled and remote storage is
          * configured.
          */
-        public CommandSubmitter topicCommands() {
-            CommandSubmitter deleting = new TopicDeletionGuard(
+        public MetadataCommandSubmitter topicCommands() {
+            MetadataCommandSubmitter deleting = new TopicDeletionGuard(
                     clientCommands(),
                     session::image,
                     config.brokerId(),
                     config.operations().deletesTopics());
-            return new RemoteStorageGuard(deleting, this::brokersWithoutStore);
+            return new RemoteStorageEnableGuard(deleting, this::brokersWithoutStore);
         }
 
         /** Returns the submitter for a batch of topic changes whose request has its own timeout. */
-        public TimeoutCommandSubmitter timedTopicCommands() {
-            return (command, timeoutMs) -> new RemoteStorageGuard(
+        public TimedMetadataCommandSubmitter timedTopicCommands() {
+            return (command, timeoutMs) -> new RemoteStorageEnableGuard(
                             checked -> clientCommands().submit(checked, timeoutMs), this::brokersWithoutStore)
                     .submit(command);
         }
@@ -125,7 +125,7 @@ public final class GrpcServiceFactory {
                     config.topics(),
                     session::image,
                     config.remote().newTopicSettings(),
-                    SettingLimits.OnExcess.of(settings),
+                    SettingLimitChecker.OnExcess.of(settings),
                     policies());
         }
 
@@ -133,8 +133,8 @@ public final class GrpcServiceFactory {
             return new PartitionAdminService(state(), clientCommands(), policies());
         }
 
-        public QuorumReader quorumReader() {
-            return new QuorumReader(new LocalQuorumInfo(this), QuorumMessages.leaderCall(peers()));
+        public QuorumDescriber quorumReader() {
+            return new QuorumDescriber(new LocalQuorumInfo(this), QuorumStatusMessages.leaderCall(peers()));
         }
 
         public TopicPolicyGuard policies() {
@@ -162,7 +162,7 @@ public final class GrpcServiceFactory {
 
     /** The components that client requests need besides the partitions. */
     public record Clients(
-            MetadataImageLookup facts, PeerChannels peers, TransactionCoordinatorRuntime.Local coordinating) {}
+            MetadataImageLookup metadata, PeerChannels peers, TransactionCoordinatorRuntime.Local coordinating) {}
 
     /** The event loops on which the services run. */
     public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue) {}
@@ -172,7 +172,7 @@ public final class GrpcServiceFactory {
     /** All services but health and reflection. */
     public static List<BindableService> of(
             Parts parts,
-            PartitionServices partitions,
+            ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             Threads threads,
             BrokerMetrics metrics,
@@ -180,11 +180,11 @@ public final class GrpcServiceFactory {
         BrokerSession session = parts.session();
         ClusterState state = parts.state();
         GrpcListOffsetsHandler offsets =
-                new GrpcListOffsetsHandler(partitions.replicas(), parts.facts(), partitions.offsets());
+                new GrpcListOffsetsHandler(partitions.replicas(), parts.metadata(), partitions.offsets());
         MetadataWatches watches = new MetadataWatches(state, threads.metadata());
         session.addListener(watches::resendIfAclsChanged);
         session.addListener((before, now, records) -> watches.changed());
-        FencingHistory fencing = new FencingHistory();
+        BrokerFencingHistory fencing = new BrokerFencingHistory();
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));
         long heapBytesMax = Runtime.getRuntime().maxMemory();
@@ -199,11 +199,14 @@ public final class GrpcServiceFactory {
                 coordinators.queues().peerService(),
                 new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
-                                partitions.intakes(), parts.facts(), partitions.limits(), backlog),
+                                partitions.intakes(), parts.metadata(), partitions.limits(), backlog),
                         coordinators.producerIds()),
                 new FetchServiceApi(
                         new GrpcFetchSession.Environment(
-                                partitions.reader(), parts.facts(), metrics, new FetchSendBufferLimiter(heapBytesMax)),
+                                partitions.reader(),
+                                parts.metadata(),
+                                metrics,
+                                new FetchSendBufferLimiter(heapBytesMax)),
                         threads.fetch()),
                 new MetadataServiceApi(
                         state, watches, offsets, new ReplicaLogStateCollector(state.self(), offsets, parts.peers())),
@@ -215,11 +218,11 @@ public final class GrpcServiceFactory {
                                 parts.quorumReader(),
                                 new VoterIdentityClient(state, parts.peers()),
                                 session::changeVoters),
-                        new LeadershipOperations(state, parts.clientCommands(), parts.partitionChanges(), fencing),
-                        new ReassignmentOperations(parts.partitionChanges()),
+                        new LeadershipAdminOperations(state, parts.clientCommands(), parts.partitionChanges(), fencing),
+                        new ReassignmentAdminOperations(parts.partitionChanges()),
                         new GrpcDeleteRecordsHandler(state, partitions.deletions(), parts.peers())),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()),
-                new TransactionServiceApi(coordinators.transactions(), partitions.replicas(), state, parts.facts()),
+                new TransactionServiceApi(coordinators.transactions(), partitions.replicas(), state, parts.metadata()),
                 new QueueServiceApi(
                         coordinators.shareGroups(),
                         new QueueSettingsView(state, parts.settings()),
@@ -230,7 +233,7 @@ public final class GrpcServiceFactory {
                                 () -> session.barrier().thenAccept(index -> {}),
                                 new RedriveOffsetCommitter(coordinators.groups(), parts.peers())),
                         threads.fetch()),
-                new GroupServiceApi(parts.coordinators(), coordinators.groups(), state, parts.facts())));
+                new GroupServiceApi(parts.coordinators(), coordinators.groups(), state, parts.metadata())));
         services.addAll(others);
         return List.copyOf(services);
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.model.BrokerId;
@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** This broker's view of the metadata quorum. Safe for use by several threads. */
-record LocalQuorumInfo(GrpcServiceFactory.Parts parts) implements QuorumReader.LocalState {
+record LocalQuorumInfo(GrpcServiceFactory.Parts parts) implements QuorumDescriber.LocalState {
     @Override
     public BrokerId self() {
         return parts.config().brokerId();

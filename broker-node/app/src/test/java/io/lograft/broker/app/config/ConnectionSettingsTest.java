@@ -3,7 +3,7 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.ConnectionLimitsConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ConnectionSettingsTest {
-    private static ConnectionConfig read(String... settings) throws ConfigException {
+    private static ConnectionLimitsConfig read(String... settings) throws ConfigException {
         return ConfigLoader.load(Optional.empty(), Map.of(), List.of(settings))
                 .network()
                 .connections();
@@ -19,9 +19,9 @@ final class ConnectionSettingsTest {
 
     @Test
     void kafkasDefaultsMeanTheSameAsNoSetting() throws ConfigException {
-        assertThat(read()).isEqualTo(ConnectionConfig.DEFAULT);
+        assertThat(read()).isEqualTo(ConnectionLimitsConfig.DEFAULT);
         assertThat(read("max.connections=2147483647", "max.connections.per.ip.overrides="))
-                .isEqualTo(ConnectionConfig.DEFAULT);
+                .isEqualTo(ConnectionLimitsConfig.DEFAULT);
     }
 
     @Test
@@ -33,7 +33,7 @@ final class ConnectionSettingsTest {
                         "max.connection.creation.rate=30",
                         "connections.max.idle.ms=-1",
                         "connection.failed.authentication.delay.ms=0"))
-                .isEqualTo(new ConnectionConfig(
+                .isEqualTo(new ConnectionLimitsConfig(
                         500,
                         0,
                         Map.of("127.0.0.1", 200, "0:0:0:0:0:0:0:1", 7),

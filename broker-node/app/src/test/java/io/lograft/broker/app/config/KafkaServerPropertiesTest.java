@@ -22,7 +22,7 @@ class KafkaServerPropertiesTest {
     Path directory;
 
     /** A machine called host1 where programs have these ports, and these files exist. */
-    private record Machine(Set<Integer> taken, Set<String> files) implements LocalMachine {
+    private record Machine(Set<Integer> taken, Set<String> files) implements LocalMachineProbe {
         private static final Machine FRESH = new Machine(Set.of(), Set.of());
 
         @Override
@@ -41,12 +41,12 @@ class KafkaServerPropertiesTest {
         }
     }
 
-    private static KafkaServerProperties shipped(String name, LocalMachine machine, String... overrides)
+    private static KafkaServerProperties shipped(String name, LocalMachineProbe machine, String... overrides)
             throws ConfigException {
         return KafkaServerProperties.read(SHIPPED.resolve(name), List.of(overrides), machine);
     }
 
-    private KafkaServerProperties written(LocalMachine machine, String... lines) throws Exception {
+    private KafkaServerProperties written(LocalMachineProbe machine, String... lines) throws Exception {
         Path file = Files.writeString(directory.resolve("server.properties"), String.join("\n", lines));
         return KafkaServerProperties.read(file, List.of(), machine);
     }

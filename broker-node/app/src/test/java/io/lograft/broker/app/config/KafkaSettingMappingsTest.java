@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds the table, and the suggestions for unknown keys, to every setting that a broker of Kafka has. */
 class KafkaSettingMappingsTest {
-    private static final List<String> KEYS = List.copyOf(ConfigKeys.ALL.keySet());
+    private static final List<String> KEYS = List.copyOf(BrokerConfigKeys.ALL.keySet());
 
     private static final List<ConfigDef.ConfigKey> KAFKA =
             List.copyOf(new TreeMap<>(KafkaConfig.configDef().configKeys()).values());
@@ -40,7 +40,7 @@ class KafkaSettingMappingsTest {
             if (row.isEmpty()) {
                 continue;
             }
-            Setting<?> own = ConfigKeys.ALL.get(row.get().key());
+            Setting<?> own = BrokerConfigKeys.ALL.get(row.get().key());
             String advice = row.get().advice("60");
             if (advice.matches(".*=60[a-z]+")) {
                 String converted = advice.substring(advice.indexOf('=') + 1);

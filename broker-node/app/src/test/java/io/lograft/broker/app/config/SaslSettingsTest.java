@@ -229,6 +229,6 @@ final class SaslSettingsTest {
 
     private LoadedBrokerConfig file(String more, Map<String, String> environment) throws Exception {
         Path file = Files.writeString(directory.resolve("server.properties"), KAFKA + more);
-        return ConfigLoader.read(KafkaServerProperties.read(file, List.of(), LocalMachine.real()), environment);
+        return ConfigLoader.read(KafkaServerProperties.read(file, List.of(), LocalMachineProbe.real()), environment);
     }
 }

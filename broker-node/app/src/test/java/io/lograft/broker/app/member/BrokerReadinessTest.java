@@ -2,7 +2,7 @@ package io.lograft.broker.app.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.http.StartupWait;
+import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.model.BrokerId;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -94,9 +94,10 @@ class BrokerReadinessTest {
 
     @Test
     void listsWhatItsStartWaitsFor() {
-        readiness.quorumWaitsFrom(() -> Set.of(StartupWait.ALL_VOTERS));
+        readiness.quorumWaitsFrom(() -> Set.of(StartupWaitReason.ALL_VOTERS));
         readiness.recovering(new CompletableFuture<>());
 
-        assertThat(readiness.readiness().waits()).containsOnly(StartupWait.LOG_RECOVERY, StartupWait.ALL_VOTERS);
+        assertThat(readiness.readiness().waits())
+                .containsOnly(StartupWaitReason.LOG_RECOVERY, StartupWaitReason.ALL_VOTERS);
     }
 }

@@ -48,7 +48,7 @@ class AuditOutputTest {
     void linesOutlastAFullDisk(@TempDir Path directory) throws Exception {
         Path file = Files.createSymbolicLink(directory.resolve("audit.jsonl"), Path.of("/dev/full"));
         List<String> logged = new ArrayList<>();
-        try (AuditFile output = new AuditFile(file, 1_000, logged::add)) {
+        try (AuditLogFileWriter output = new AuditLogFileWriter(file, 1_000, logged::add)) {
             output.write("one");
             output.flush();
             output.write("two");

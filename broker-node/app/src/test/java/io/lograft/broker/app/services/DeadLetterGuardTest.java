@@ -11,7 +11,7 @@ import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
@@ -20,7 +20,7 @@ import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class DeadLetterGuardTest {
     }
 
     private void read(String topic, Map<String, String> settings) {
-        bench.run(bench.createTopic(topic, settings), new QueueAdminCommand.Start());
+        bench.run(bench.createTopic(topic, settings), new QueuePartitionAdminOperation.Start());
     }
 
     private Map<String, String> settingsOf(String topic) {
@@ -134,7 +134,7 @@ final class DeadLetterGuardTest {
         assertThat(settingsOf("failed"))
                 .containsAllEntriesOf(TAKES_LETTERS)
                 .containsEntry("retention.ms", "2592000000")
-                .containsEntry("max.message.bytes", Integer.toString(RecordSettingTable.BATCH_BYTES_LIMIT))
+                .containsEntry("max.message.bytes", Integer.toString(ProducedRecordSettingTable.BATCH_BYTES_LIMIT))
                 .containsEntry("remote.storage.enable", "true")
                 .containsEntry("remote.upload.interval.ms", "10000");
         assertThat(topics.requiredChanges(QUEUE, List.of("scans", "jobs"))).isEmpty();
@@ -184,7 +184,8 @@ final class DeadLetterGuardTest {
         set("eve", Map.of("errors.deadletterqueue.chosen.by", ""));
         bench.cluster.pass(2_000);
         assertThat(bench.cluster.replica(letters).view().highWatermark()).isZero();
-        assertThat(bench.run(secret, new QueueAdminCommand.Describe()).blockedReason())
+        assertThat(bench.run(secret, new QueuePartitionAdminOperation.Describe())
+                        .blockedReason())
                 .contains("may not read this topic");
 
         assertThat(set("admin", Map.of(TOPIC, "eve-letters")).message()).isEmpty();

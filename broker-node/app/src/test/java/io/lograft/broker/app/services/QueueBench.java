@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
-import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
@@ -70,7 +70,7 @@ final class QueueBench {
         return cluster.member(new BrokerId(1)).queues();
     }
 
-    QueueStatus run(PartitionId partition, QueueAdminCommand command) {
+    QueuePartitionStatus run(PartitionId partition, QueuePartitionAdminOperation command) {
         QueueAdminResult report = cluster.await(queues().command(QUEUE, partition, command));
         assertThat(report.message()).isEmpty();
         return report.status();
@@ -94,9 +94,9 @@ final class QueueBench {
 
     /** Settles all records that are ready, and returns their offsets. */
     List<Long> work(PartitionId partition, QueueSettlement.Kind kind) {
-        QueueWorker worker = cluster.leaderOf(partition)
+        BrokerQueueWorkerSession worker = cluster.leaderOf(partition)
                 .queues()
-                .open(QUEUE, "one", QueueWorkerKind.NATIVE, QueueWorker.Listener.NONE);
+                .open(QUEUE, "one", QueueWorkerKind.NATIVE, BrokerQueueWorkerSession.Listener.NONE);
         List<Long> offsets = new ArrayList<>();
         for (QueueAcquireResult got : cluster.await(
                 worker.acquire(new QueueAcquireRequest(List.of(partition), 1_000, 1 << 20, true, 3_000)))) {

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
-import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceBatchDispatcher;
@@ -108,21 +108,21 @@ final class QueueCoordinationTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private QueueWorker worker(String member) {
+    private BrokerQueueWorkerSession worker(String member) {
         return cluster.leaderOf(partition)
                 .queues()
-                .open(QUEUE, member, QueueWorkerKind.NATIVE, QueueWorker.Listener.NONE);
+                .open(QUEUE, member, QueueWorkerKind.NATIVE, BrokerQueueWorkerSession.Listener.NONE);
     }
 
-    private CompletableFuture<List<QueueAcquireResult>> fetch(QueueWorker worker) {
+    private CompletableFuture<List<QueueAcquireResult>> fetch(BrokerQueueWorkerSession worker) {
         return worker.acquire(new QueueAcquireRequest(List.of(partition), 1, 1 << 20, true, 20_000));
     }
 
-    private QueueLeasedRange take(QueueWorker worker) {
+    private QueueLeasedRange take(BrokerQueueWorkerSession worker) {
         return cluster.await(fetch(worker)).getFirst().ranges().getFirst();
     }
 
-    private ErrorCode settle(QueueWorker worker, long offset, QueueSettlement.Kind kind) {
+    private ErrorCode settle(BrokerQueueWorkerSession worker, long offset, QueueSettlement.Kind kind) {
         return cluster.await(
                         worker.settle(partition, List.of(new QueueSettlement(offset, offset, kind, -1, "it failed"))))
                 .error();
@@ -132,14 +132,14 @@ final class QueueCoordinationTest {
         return cluster.member(storeBroker).queues();
     }
 
-    private QueueStatus run(PartitionId id, QueueAdminCommand command) {
+    private QueuePartitionStatus run(PartitionId id, QueuePartitionAdminOperation command) {
         QueueAdminResult report = cluster.await(elsewhere().command(QUEUE, id, command));
         assertThat(report.message()).isEmpty();
         return report.status();
     }
 
-    private QueueStatus status() {
-        return run(partition, new QueueAdminCommand.Describe());
+    private QueuePartitionStatus status() {
+        return run(partition, new QueuePartitionAdminOperation.Describe());
     }
 
     @Test
@@ -151,7 +151,8 @@ final class QueueCoordinationTest {
         assertThat(cluster.await(fetch(worker("one"))))
                 .extracting(QueueAcquireResult::error)
                 .containsExactly(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-        assertThat(cluster.await(elsewhere().command(QUEUE, new PartitionId(topic, 0), new QueueAdminCommand.Start()))
+        assertThat(cluster.await(elsewhere()
+                                .command(QUEUE, new PartitionId(topic, 0), new QueuePartitionAdminOperation.Start()))
                         .error())
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
         assertThat(cluster.await(elsewhere().topics(QUEUE)).topics()).isEmpty();
@@ -176,7 +177,7 @@ final class QueueCoordinationTest {
     void confirmedSettlementsSurviveARestartOfLeaderAndStore() {
         produce("a");
         produce("b");
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
         assertThat(settle(worker, take(worker).first(), QueueSettlement.Kind.ACCEPT))
                 .isEqualTo(ErrorCode.NONE);
         assertThat(settle(worker, take(worker).first(), QueueSettlement.Kind.RETRY))
@@ -192,7 +193,7 @@ final class QueueCoordinationTest {
         set("share.order", "key");
         set("share.record.lock.duration.ms", "300");
         set("share.delivery.count.limit", "10");
-        List<QueueWorker> workers =
+        List<BrokerQueueWorkerSession> workers =
                 IntStream.range(0, 200).mapToObj(number -> worker("w" + number)).toList();
         List<CompletableFuture<List<QueueAcquireResult>>> calls =
                 workers.stream().map(this::fetch).toList();
@@ -234,7 +235,7 @@ final class QueueCoordinationTest {
     @Test
     void aClosedSessionLeasesNothingAndReturnsWhatItHeld() {
         produce("a");
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
         take(worker);
         CompletableFuture<List<QueueAcquireResult>> waiting = fetch(worker);
 
@@ -262,7 +263,7 @@ final class QueueCoordinationTest {
 
     @Test
     void aCallThatDoesNotWaitGetsTheRecordOfAQueueThatWasIdle() {
-        run(partition, new QueueAdminCommand.Start());
+        run(partition, new QueuePartitionAdminOperation.Start());
         cluster.pass(5_000);
         produce("a");
 
@@ -293,7 +294,7 @@ final class QueueCoordinationTest {
     @Test
     void anAcceptanceIsNotConfirmedWhileTheStoreIsSilent() {
         produce("a");
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
         take(worker);
         cluster.silent.add(storeBroker);
 
@@ -309,14 +310,15 @@ final class QueueCoordinationTest {
         set("share.auto.offset.reset", "latest");
         produce("before");
         assertThat(status().isStarted()).isFalse();
-        run(partition, new QueueAdminCommand.Start());
+        run(partition, new QueuePartitionAdminOperation.Start());
         produce("after");
         cluster.metadata.carryOut(new MetadataCommand.AddPartitions("orders", 4, 0));
         cluster.restartAll();
         produce(new PartitionId(topic, 3), "added", 1);
 
         assertThat(take(worker("one")).first()).isEqualTo(1);
-        assertThat(run(new PartitionId(topic, 3), new QueueAdminCommand.Start()).lag())
+        assertThat(run(new PartitionId(topic, 3), new QueuePartitionAdminOperation.Start())
+                        .lag())
                 .isEqualTo(1);
     }
 
@@ -333,10 +335,10 @@ final class QueueCoordinationTest {
     @Test
     void aResetGoesBackAndADeletionLeavesNothing() {
         produce("a");
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
         settle(worker, take(worker).first(), QueueSettlement.Kind.ACCEPT);
 
-        run(partition, new QueueAdminCommand.Reset(0));
+        run(partition, new QueuePartitionAdminOperation.Reset(0));
         assertThat(take(worker)).isEqualTo(new QueueLeasedRange(0, 0, 1));
         assertThat(cluster.await(elsewhere().delete(QUEUE, Optional.empty())).topics())
                 .containsExactly("orders");
@@ -350,7 +352,7 @@ final class QueueCoordinationTest {
     void aDeadLetterWaitsForItsTopicAndArrivesOnceWithItsRecord() throws IOException {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         produce(partition, "a", 3, new RecordHeader("trace", bytes("t")));
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         assertThat(status().blockedReason()).contains("'dlq.billing' does not exist");
 
@@ -391,7 +393,7 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         PartitionId letters = createDeadLetterTopic();
         produce(partition, "a", (1 << 20) - 100);
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
 
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
@@ -408,7 +410,7 @@ final class QueueCoordinationTest {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         builder.append(cluster.wallMs(), bytes("a"), noise);
         produce(partition, builder, Compression.NONE);
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
 
         settle(worker, take(worker).first(), QueueSettlement.Kind.REJECT);
         cluster.pass(1_000);
@@ -435,7 +437,7 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         PartitionId letters = createDeadLetterTopic();
         List.of("a", "a", "b").forEach(this::produce);
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
         take(worker);
         for (TransactionalCluster.Member member : cluster.members()) {
             member.disk().capacityBytes(1L << 30);
@@ -459,17 +461,17 @@ final class QueueCoordinationTest {
     @Test
     void aRecreatedTopicStartsAtItsFirstRecordAndInheritsNothing() {
         set("share.auto.offset.reset", "latest");
-        run(partition, new QueueAdminCommand.Start());
+        run(partition, new QueuePartitionAdminOperation.Start());
         produce("old");
-        QueueWorker before = worker("one");
+        BrokerQueueWorkerSession before = worker("one");
         settle(before, take(before).first(), QueueSettlement.Kind.RETRY);
 
         cluster.deleteTopic("orders");
         PartitionId recreated = new PartitionId(cluster.createTopic("orders", 3), partition.partition());
         produce(recreated, "new", 1);
-        QueueWorker after = cluster.leaderOf(recreated)
+        BrokerQueueWorkerSession after = cluster.leaderOf(recreated)
                 .queues()
-                .open(QUEUE, "one", QueueWorkerKind.NATIVE, QueueWorker.Listener.NONE);
+                .open(QUEUE, "one", QueueWorkerKind.NATIVE, BrokerQueueWorkerSession.Listener.NONE);
 
         List<QueueAcquireResult> got =
                 cluster.await(after.acquire(new QueueAcquireRequest(List.of(recreated), 9, 1 << 20, true, 20_000)));
@@ -482,7 +484,7 @@ final class QueueCoordinationTest {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         IntStream.range(0, 1_000).forEach(index -> builder.append(cluster.wallMs(), bytes("k" + index % 3), null));
         produce(partition, builder, Compression.GZIP);
-        QueueWorker worker = worker("one");
+        BrokerQueueWorkerSession worker = worker("one");
         ByteBuffer shared = cluster.await(fetch(worker)).getFirst().batches().getFirst();
         settle(worker, 0, QueueSettlement.Kind.ACCEPT);
 
@@ -532,7 +534,8 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "orders");
 
         assertThat(cluster.await(fetch(worker("one"))).getFirst().message()).contains("its own dead letters");
-        for (QueueAdminCommand addition : List.of(new QueueAdminCommand.Start(), new QueueAdminCommand.Reset(0))) {
+        for (QueuePartitionAdminOperation addition :
+                List.of(new QueuePartitionAdminOperation.Start(), new QueuePartitionAdminOperation.Reset(0))) {
             assertThat(cluster.await(elsewhere().command(QUEUE, partition, addition))
                             .message())
                     .contains("its own dead-letter topic");
@@ -542,7 +545,7 @@ final class QueueCoordinationTest {
 
     @Test
     void theMetricsShowTheAgeOfTheOldestRecordWithoutAnyWorker() {
-        run(partition, new QueueAdminCommand.Start());
+        run(partition, new QueuePartitionAdminOperation.Start());
         produce("a");
         cluster.pass(7_000);
 
@@ -573,7 +576,7 @@ final class QueueCoordinationTest {
 
     @Test
     void aNewLeaderHasMetricsAlthoughNobodyUsesTheQueue() {
-        run(partition, new QueueAdminCommand.Start());
+        run(partition, new QueuePartitionAdminOperation.Start());
         produce("a");
 
         failOver();
@@ -605,7 +608,7 @@ final class QueueCoordinationTest {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         IntStream.range(0, 1_000).forEach(index -> builder.append(cluster.wallMs(), null, null, List.of(delay)));
         produce(partition, builder, Compression.NONE);
-        run(partition, new QueueAdminCommand.Start());
+        run(partition, new QueuePartitionAdminOperation.Start());
 
         cluster.pass(350_000);
         assertThat(oldestSeconds()).isZero();

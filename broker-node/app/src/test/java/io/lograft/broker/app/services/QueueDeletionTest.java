@@ -3,7 +3,7 @@ package io.lograft.broker.app.services;
 import static io.lograft.broker.app.services.QueueBench.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.model.PartitionId;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +16,7 @@ final class QueueDeletionTest {
     void theStateOfADeletedTopicGoesWithItsQueue(int metadataVersion) {
         QueueBench bench = new QueueBench(metadataVersion);
         PartitionId mails = bench.createTopic("mails", Map.of("remote.storage.enable", "true"));
-        bench.run(mails, new QueueAdminCommand.Start());
+        bench.run(mails, new QueuePartitionAdminOperation.Start());
         bench.cluster.deleteTopic("mails");
         assertThat(bench.cluster.metadata.image().remote().isRestorable(mails.topic()))
                 .isTrue();

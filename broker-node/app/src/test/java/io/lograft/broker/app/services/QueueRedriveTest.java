@@ -5,7 +5,7 @@ import static io.lograft.broker.app.services.QueueBench.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.DeadLetterPosition;
-import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
@@ -92,7 +92,7 @@ final class QueueRedriveTest {
         assertThat(committed).containsEntry(letters, new RedriveEvent.GroupOffset(600, true));
 
         committed.clear();
-        bench.run(orders, new QueueAdminCommand.Reset(600));
+        bench.run(orders, new QueuePartitionAdminOperation.Reset(600));
         cluster.restartAll();
         kill(orders, 1);
 
@@ -135,7 +135,7 @@ final class QueueRedriveTest {
         cluster.pass(100);
         redrive();
         assertThat(accept(orders)).hasSize(3);
-        bench.run(orders, new QueueAdminCommand.Reset(3));
+        bench.run(orders, new QueuePartitionAdminOperation.Reset(3));
 
         late.complete(null);
 
@@ -254,7 +254,7 @@ final class QueueRedriveTest {
         assertThat(redriveChosen(3L, 400L, 599L)).isEqualTo(3);
         assertThat(accept(orders)).containsExactly(3L, 400L, 599L);
 
-        bench.run(orders, new QueueAdminCommand.Reset(600));
+        bench.run(orders, new QueuePartitionAdminOperation.Reset(600));
         cluster.restartAll();
         assertThat(redriveChosen(2L, 3L)).isEqualTo(1);
         assertThat(accept(orders)).containsExactly(2L);

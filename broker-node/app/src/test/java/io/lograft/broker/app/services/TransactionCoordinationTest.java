@@ -13,11 +13,11 @@ import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.monitoring.OpenTransactionMetrics;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -75,7 +75,7 @@ final class TransactionCoordinationTest {
     private final List<PartitionId> partitions = new ArrayList<>();
     private BrokerId coordinatorId;
     private TransactionCoordinatorService coordinator;
-    private ProducerEpoch producer;
+    private TransactionalProducerIdAndEpoch producer;
 
     private void start() {
         cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
@@ -93,7 +93,7 @@ final class TransactionCoordinationTest {
     @Test
     void beforeTheUpgradeEverythingIsRefusedWithTheCommandThatHelps() {
         TransactionCoordinatorService any = cluster.member(new BrokerId(1)).transactions();
-        ProducerEpoch some = new ProducerEpoch(1, (short) 0);
+        TransactionalProducerIdAndEpoch some = new TransactionalProducerIdAndEpoch(1, (short) 0);
         assertThat(List.of(
                         any.find(ID),
                         any.init(ID, 1, Optional.empty()),
@@ -116,7 +116,12 @@ final class TransactionCoordinationTest {
         TransactionCoordinatorService starting = new TransactionCoordinatorService(
                 parts.coordinators(), parts.groups(), parts.registry(), CompletableFuture::new, ClusterImage::empty);
 
-        assertThat(starting.end(ID, new ProducerEpoch(1, (short) 0), Outcome.COMMIT, V2, NO_CONNECTION)
+        assertThat(starting.end(
+                                ID,
+                                new TransactionalProducerIdAndEpoch(1, (short) 0),
+                                Outcome.COMMIT,
+                                V2,
+                                NO_CONNECTION)
                         .join())
                 .isEqualTo(
                         new TransactionReply.Refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
@@ -287,7 +292,8 @@ final class TransactionCoordinationTest {
     void aLeaderEndsATransactionBeforeAnyProducerHasAskedForACoordinator() {
         cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(Feature.TRANSACTIONS.version()));
         PartitionId restored = new PartitionId(cluster.createTopic("orders", 1), 0);
-        ByteBuffer batch = batch(new ProducerEpoch(TransactionalProducerIds.of(15, 7), (short) 0), 0, true);
+        ByteBuffer batch =
+                batch(new TransactionalProducerIdAndEpoch(TransactionalProducerIds.of(15, 7), (short) 0), 0, true);
         cluster.await(cluster.replica(restored)
                 .storage()
                 .withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, cluster.wallMs())));
@@ -323,7 +329,7 @@ final class TransactionCoordinationTest {
                 .storage()
                 .withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, cluster.wallMs())));
         // Any transaction makes the leader look at the open ones.
-        ProducerEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
+        TransactionalProducerIdAndEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
         cluster.await(write(first, batch(other, 0, true), sent -> sent.inTransaction("other", V2)));
         granted(coordinator.end("other", other, Outcome.COMMIT, V2, NO_CONNECTION));
         assertThat(stableOffsets().getFirst()).isZero();
@@ -380,13 +386,13 @@ final class TransactionCoordinationTest {
         start();
         PartitionId first = partitions.getFirst();
         UnaryOperator<ProduceBatchDispatcher.Batch> own = sent -> sent.inTransaction(ID, V2);
-        ProducerEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
-        ProducerEpoch named = new ProducerEpoch(NamedProducerId.of(ID), (short) 0);
+        TransactionalProducerIdAndEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
+        TransactionalProducerIdAndEpoch named = new TransactionalProducerIdAndEpoch(NamedProducerId.of(ID), (short) 0);
         assertThat(List.of(
                         write(first, batch(producer, 0, false), own),
                         write(first, batch(producer, 0, true), sent -> sent),
                         write(first, batch(named, 0, true), own),
-                        write(first, batch(new ProducerEpoch(5, (short) 0), 0, true), own)))
+                        write(first, batch(new TransactionalProducerIdAndEpoch(5, (short) 0), 0, true), own)))
                 .extracting(cluster::await)
                 .containsOnly(ErrorCode.INVALID_REQUEST);
         assertThat(cluster.await(write(first, batch(other, 0, true), own)))
@@ -443,11 +449,12 @@ final class TransactionCoordinationTest {
         return code;
     }
 
-    private ByteBuffer batch(ProducerEpoch of, int sequence, boolean isTransactional) {
+    private ByteBuffer batch(TransactionalProducerIdAndEpoch of, int sequence, boolean isTransactional) {
         return batch(of, sequence, isTransactional, Compression.NONE);
     }
 
-    private ByteBuffer batch(ProducerEpoch of, int sequence, boolean isTransactional, Compression codec) {
+    private ByteBuffer batch(
+            TransactionalProducerIdAndEpoch of, int sequence, boolean isTransactional, Compression codec) {
         BatchBuilder builder = new BatchBuilder(256);
         builder.append(cluster.wallMs(), null, new byte[100]);
         return ByteBuffer.wrap(builder.build(BatchOptions.idempotent(codec, of.producerId(), of.epoch(), sequence)
@@ -479,7 +486,7 @@ final class TransactionCoordinationTest {
                 .state();
     }
 
-    private ProducerEpoch granted(CompletableFuture<TransactionReply> asked) {
+    private TransactionalProducerIdAndEpoch granted(CompletableFuture<TransactionReply> asked) {
         TransactionReply reply = cluster.await(asked);
         assertThat(reply).isInstanceOf(TransactionReply.Granted.class);
         return ((TransactionReply.Granted) reply).producer();

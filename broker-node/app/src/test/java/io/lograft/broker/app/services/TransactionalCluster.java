@@ -34,28 +34,28 @@ import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.QueueSettingsResolver;
 import io.lograft.broker.queue.service.DeadLetterTopicProvisioner;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
 import io.lograft.broker.replica.runtime.DiskThreads;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.ProduceBatchDispatcher;
-import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.read.FetchBatchSource;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
@@ -126,8 +126,8 @@ final class TransactionalCluster implements Clock {
     record Member(
             FaultyFileStore disk,
             DirectoryReplicaHost host,
-            PartitionRegistry registry,
-            DiskBudget diskBudget,
+            LocalReplicaRegistry registry,
+            DiskSpaceBudget diskBudget,
             GroupCoordinatorRuntime groups,
             TransactionCoordinatorRuntime coordinators,
             TransactionCoordinatorService transactions,
@@ -153,9 +153,9 @@ final class TransactionalCluster implements Clock {
     }
 
     private Member start(BrokerId self, FaultyFileStore disk) {
-        PartitionRegistry registry = new PartitionRegistry();
+        LocalReplicaRegistry registry = new LocalReplicaRegistry();
         TransactionCoordinatorPort port = new TransactionCoordinatorPort();
-        DiskBudget diskBudget = new DiskBudget();
+        DiskSpaceBudget diskBudget = new DiskSpaceBudget();
         GroupCoordinatorRuntime groups = new GroupCoordinatorRuntime(
                 loops,
                 () -> true,
@@ -178,7 +178,7 @@ final class TransactionalCluster implements Clock {
         PeerChannels noPeers = new PeerChannels(null, broker -> Optional.empty());
         ReplicaDependencies dependencies = new ReplicaDependencies(
                 new ReplicationServer(() -> "cluster", registry),
-                new LeaderConnections(loop, noPeers, registry, ReplicateRequest.Hello::getDefaultInstance),
+                new FollowerToLeaderStreams(loop, noPeers, registry, ReplicateRequest.Hello::getDefaultInstance),
                 new UnansweredProposals(reason -> {
                     throw new AssertionError(reason);
                 }),
@@ -211,7 +211,7 @@ final class TransactionalCluster implements Clock {
                 queues(self, registry));
     }
 
-    private BrokerQueueService queues(BrokerId self, PartitionRegistry registry) {
+    private BrokerQueueService queues(BrokerId self, LocalReplicaRegistry registry) {
         PartitionLeaderLookup facts = new MetadataImageLookup(metadata::image);
         FreshMetadataBarrier barrier = () -> CompletableFuture.completedFuture(null);
         LeaderOffsetLookup offsets = new LeaderOffsetLookup(registry, facts, barrier, loop);
@@ -228,13 +228,13 @@ final class TransactionalCluster implements Clock {
                         (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
                 new BrokerQueueService.Local(
                         new ProduceBatchDispatcher.Environment(registry, facts, loops),
-                        new PartitionReader(
+                        new PartitionFetchCursorFactory(
                                 registry,
                                 facts,
                                 new FetchOffsetValidator(facts, barrier),
                                 offsets,
                                 FetchBatchSource.LOCAL,
-                                ReadBuffers.unpooled()),
+                                FetchBufferPool.unpooled()),
                         offsets,
                         loops,
                         64 << 20),
@@ -245,7 +245,7 @@ final class TransactionalCluster implements Clock {
     DeadLetterTopicProvisioner deadLetterTopics() {
         return new DeadLetterTopicProvisioner(
                 metadata::image,
-                new SettingSources(new BrokerId(1), Map.of()),
+                new EffectiveSettingResolver(new BrokerId(1), Map.of()),
                 new TopicAdminService(metadata, new TopicDefaults(1, 1, 1, FlushMode.COMMIT), metadata::image));
     }
 
@@ -289,7 +289,7 @@ final class TransactionalCluster implements Clock {
             for (int number = 0; number < topic.partitions().size(); number++) {
                 PartitionId id = new PartitionId(topic.id(), number);
                 if (leaderOf(id).registry().find(id).isEmpty()) {
-                    ReplicaSpec spec = spec(topic, id);
+                    DesiredReplicaState spec = spec(topic, id);
                     await(leaderOf(id).host().open(spec)).configure(spec);
                 }
             }
@@ -297,12 +297,12 @@ final class TransactionalCluster implements Clock {
         pass(0);
     }
 
-    private ReplicaSpec spec(TopicImage topic, PartitionId id) {
+    private DesiredReplicaState spec(TopicImage topic, PartitionId id) {
         PartitionImage partition = metadata.image().partition(id).orElseThrow();
         BrokerId leader = new BrokerId(partition.leader());
-        List<PartitionConfiguration.Member> replicas =
-                List.of(new PartitionConfiguration.Member(leader, 1, true, false, true));
-        return new ReplicaSpec(
+        List<PartitionLeaderAndIsr.Member> replicas =
+                List.of(new PartitionLeaderAndIsr.Member(leader, 1, true, false, true));
+        return new DesiredReplicaState(
                 id,
                 new TopicPartition(topic.name(), id.partition()),
                 RetentionSettingTable.RETENTION_MS
@@ -311,9 +311,9 @@ final class TransactionalCluster implements Clock {
                                 new CleanupConfig(true, false, new RetentionConfig(ms, -1), CompactionConfig.DEFAULTS)))
                         .orElse(LogConfig.DEFAULTS),
                 ProduceRules.of(1 << 20),
-                new PartitionConfiguration(
+                new PartitionLeaderAndIsr(
                         leader, 1, Optional.of(leader), partition.leaderEpoch(), 1, replicas, 1, FlushMode.COMMIT, -1),
-                ReplicaSpec.Joining.NONE,
+                DesiredReplicaState.Joining.NONE,
                 topic.internalTopic().isPresent());
     }
 
@@ -333,7 +333,7 @@ final class TransactionalCluster implements Clock {
         return member(new BrokerId(metadata.image().partition(id).orElseThrow().leader()));
     }
 
-    PartitionRuntime replica(PartitionId id) {
+    ReplicaRuntime replica(PartitionId id) {
         return leaderOf(id).registry().find(id).orElseThrow();
     }
 

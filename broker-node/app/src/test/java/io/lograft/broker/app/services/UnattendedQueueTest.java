@@ -2,11 +2,11 @@ package io.lograft.broker.app.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueueSettlement;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.runtime.QueueMetrics;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.PartitionId;
@@ -28,14 +28,14 @@ final class UnattendedQueueTest {
 
     UnattendedQueueTest() {
         bench.set("errors.deadletterqueue.topic.name", QueueBench.LETTERS);
-        bench.run(jobs, new QueueAdminCommand.Start());
+        bench.run(jobs, new QueuePartitionAdminOperation.Start());
     }
 
     private PartitionId createLetters() {
         return bench.createTopic(QueueBench.LETTERS, Map.of("errors.deadletterqueue.group.enable", "true"));
     }
 
-    private ReplicaReadView view(PartitionId partition) {
+    private ReplicaReadBounds view(PartitionId partition) {
         return bench.cluster.replica(partition).view();
     }
 
@@ -61,7 +61,8 @@ final class UnattendedQueueTest {
         assertThat(List.of(jobs, unread, added))
                 .extracting(id -> view(id).logStartOffset())
                 .containsExactly(3_001L, 1L, 1L);
-        assertThat(bench.run(jobs, new QueueAdminCommand.Describe()).expired()).isZero();
+        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).expired())
+                .isZero();
     }
 
     @Test
@@ -71,7 +72,8 @@ final class UnattendedQueueTest {
         assertThat(view(jobs).logStartOffset()).isZero();
 
         bench.cluster.pass(300_000);
-        assertThat(bench.run(jobs, new QueueAdminCommand.Describe()).expired()).isEqualTo(1);
+        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).expired())
+                .isEqualTo(1);
     }
 
     @Test
@@ -80,10 +82,11 @@ final class UnattendedQueueTest {
         bench.set("errors.deadletterqueue.expired.enable", "false");
         bench.produce(jobs, List.of("a"));
         bench.cluster.pass(EXPIRED_MS);
-        assertThat(bench.run(jobs, new QueueAdminCommand.Describe()).expired()).isEqualTo(1);
+        assertThat(bench.run(jobs, new QueuePartitionAdminOperation.Describe()).expired())
+                .isEqualTo(1);
     }
 
-    private List<QueueStatus> metrics(PartitionId id) {
+    private List<QueuePartitionStatus> metrics(PartitionId id) {
         return bench.cluster.await(bench.cluster.leaderOf(id).queues().samples()).stream()
                 .filter(sample -> sample.partition().partition() == id.partition())
                 .map(QueueMetrics.Sample::status)
@@ -97,7 +100,8 @@ final class UnattendedQueueTest {
             assertThat(status.lag()).isEqualTo(2);
             assertThat(status.oldestAgeMs()).isBetween(7_000L, 8_000L);
         });
-        assertThat(bench.run(id, new QueueAdminCommand.Describe()).lag()).isEqualTo(2);
+        assertThat(bench.run(id, new QueuePartitionAdminOperation.Describe()).lag())
+                .isEqualTo(2);
     }
 
     @Test

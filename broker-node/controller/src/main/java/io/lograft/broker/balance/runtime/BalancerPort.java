@@ -2,7 +2,7 @@ package io.lograft.broker.balance.runtime;
 
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
-import io.lograft.broker.balance.BrokerReport;
+import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
@@ -24,7 +24,7 @@ public interface BalancerPort {
 
     BalanceSettings settings(ClusterImage image);
 
-    CompletableFuture<BrokerReport> report(BrokerId broker);
+    CompletableFuture<BrokerLoadReport> report(BrokerId broker);
 
     /** Commits a command, and fails in no other way than by a refusal. */
     CompletableFuture<MetadataCommandReply> submit(MetadataCommand command);

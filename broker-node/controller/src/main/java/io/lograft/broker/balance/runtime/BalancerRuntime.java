@@ -3,8 +3,8 @@ package io.lograft.broker.balance.runtime;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BalanceStatus;
-import io.lograft.broker.balance.Balancer;
-import io.lograft.broker.balance.BrokerReport;
+import io.lograft.broker.balance.BrokerLoadReport;
+import io.lograft.broker.balance.ClusterBalancer;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
@@ -48,7 +48,7 @@ public final class BalancerRuntime {
     private final BalancerPort port;
     private volatile Optional<BalanceStatus> status = Optional.empty();
     /** Null unless this broker is the controller. */
-    private Balancer balancer;
+    private ClusterBalancer balancer;
 
     private ClusterImage planned = ClusterImage.empty();
     private List<CompletableFuture<BalanceStatus>> statusRequests = new ArrayList<>();
@@ -106,7 +106,7 @@ public final class BalancerRuntime {
     /** Starts these moves. The reply is the first refusal, if there is any. */
     public CompletableFuture<MetadataCommandReply> begin(List<PlannedMove> moves) {
         CompletableFuture<MetadataCommandReply> all = CompletableFuture.completedFuture(MetadataCommandReply.OK);
-        for (MetadataCommand command : Balancer.commands(moves)) {
+        for (MetadataCommand command : ClusterBalancer.commands(moves)) {
             all = all.thenCompose(
                     before -> port.submit(command).thenApply(reply -> before.isOk() ? firstRefusal(reply) : before));
         }
@@ -135,7 +135,7 @@ public final class BalancerRuntime {
             status = Optional.empty();
             takeStatusRequests().forEach(request -> request.completeExceptionally(notController()));
         } else if (balancer == null) {
-            balancer = new Balancer(loop.clock().wallMs());
+            balancer = new ClusterBalancer(loop.clock().wallMs());
         }
         return view;
     }
@@ -175,7 +175,7 @@ public final class BalancerRuntime {
         }));
     }
 
-    private Void reported(BrokerId broker, BrokerReport report, Throwable failure) {
+    private Void reported(BrokerId broker, BrokerLoadReport report, Throwable failure) {
         if (failure != null) {
             LOG.debug("broker {} did not report its disks: {}", broker, failure.getMessage());
         } else if (balancer != null) {
@@ -191,7 +191,7 @@ public final class BalancerRuntime {
         }
         long startMs = loop.clock().nowMs();
         planned = view.get().image();
-        Balancer.Round round = balancer.decide(
+        ClusterBalancer.Round round = balancer.decide(
                 planned,
                 view.get().voters(),
                 port.settings(planned),

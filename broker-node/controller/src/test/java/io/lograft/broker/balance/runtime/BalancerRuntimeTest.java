@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.balance.BalanceStatus;
-import io.lograft.broker.balance.BrokerReport;
+import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.BrokerAddress;
@@ -122,7 +122,7 @@ final class BalancerRuntimeTest implements BalancerPort {
     }
 
     @Override
-    public CompletableFuture<BrokerReport> report(BrokerId broker) {
+    public CompletableFuture<BrokerLoadReport> report(BrokerId broker) {
         asked.add(broker);
         return new CompletableFuture<>();
     }

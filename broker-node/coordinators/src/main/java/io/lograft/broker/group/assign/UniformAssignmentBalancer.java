@@ -1,6 +1,6 @@
 package io.lograft.broker.group.assign;
 
-import io.lograft.broker.group.assign.AssignorMemberLoads.Load;
+import io.lograft.broker.group.assign.UniformAssignorState.Load;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,10 +16,10 @@ import java.util.Set;
  * terminates.
  */
 final class UniformAssignmentBalancer {
-    private final AssignorMemberLoads loads;
+    private final UniformAssignorState loads;
     private int searches;
 
-    UniformAssignmentBalancer(AssignorMemberLoads loads) {
+    UniformAssignmentBalancer(UniformAssignorState loads) {
         this.loads = loads;
     }
 

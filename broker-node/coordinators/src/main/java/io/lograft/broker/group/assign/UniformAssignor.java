@@ -29,7 +29,7 @@ public final class UniformAssignor implements CoordinatorAssignor {
 
     @Override
     public SortedMap<String, SortedSet<PartitionId>> assign(AssignorInput input) {
-        AssignorMemberLoads loads = new AssignorMemberLoads(input);
+        UniformAssignorState loads = new UniformAssignorState(input);
         assignUnowned(input, loads);
         new UniformAssignmentBalancer(loads).run();
         SortedMap<String, SortedSet<PartitionId>> assigned = new TreeMap<>();
@@ -37,7 +37,7 @@ public final class UniformAssignor implements CoordinatorAssignor {
         return assigned;
     }
 
-    private static void assignUnowned(AssignorInput input, AssignorMemberLoads loads) {
+    private static void assignUnowned(AssignorInput input, UniformAssignorState loads) {
         SortedSet<PartitionId> held = new TreeSet<>();
         loads.all().forEach(load -> held.addAll(load.partitions()));
         List<TopicId> fewReadersFirst = input.partitionCounts().keySet().stream()
@@ -46,7 +46,7 @@ public final class UniformAssignor implements CoordinatorAssignor {
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
         for (TopicId topic : fewReadersFirst) {
-            List<AssignorMemberLoads.Load> readers = loads.readers(topic);
+            List<UniformAssignorState.Load> readers = loads.readers(topic);
             for (int i = 0; !readers.isEmpty() && i < input.partitionCounts().get(topic); i++) {
                 PartitionId partition = new PartitionId(topic, i);
                 if (!held.contains(partition)) {
@@ -56,9 +56,9 @@ public final class UniformAssignor implements CoordinatorAssignor {
         }
     }
 
-    private static AssignorMemberLoads.Load loadOfFewest(List<AssignorMemberLoads.Load> readers) {
-        AssignorMemberLoads.Load fewest = readers.getFirst();
-        for (AssignorMemberLoads.Load reader : readers) {
+    private static UniformAssignorState.Load loadOfFewest(List<UniformAssignorState.Load> readers) {
+        UniformAssignorState.Load fewest = readers.getFirst();
+        for (UniformAssignorState.Load reader : readers) {
             if (reader.size() < fewest.size()) {
                 fewest = reader;
             }

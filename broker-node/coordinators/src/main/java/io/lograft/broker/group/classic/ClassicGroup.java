@@ -3,6 +3,7 @@ package io.lograft.broker.group.classic;
 import io.lograft.broker.group.ConsumerProtocolCodec;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
@@ -13,7 +14,6 @@ import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.JoinGroupValidator;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +127,7 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public boolean mayRead(TopicId topic, TopicCatalog topics) {
+    public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
         return !rebalance.protocolType().equals(ConsumerProtocolCodec.PROTOCOL_TYPE)
                 || members.all().stream()
                         .flatMap(member -> member.protocols().stream())

@@ -1,10 +1,10 @@
 package io.lograft.broker.group.classic;
 
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest.Protocol;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -24,7 +24,7 @@ final class ClassicMember {
 
     private static final int NONE_MISSED = Integer.MAX_VALUE;
 
-    private final MemberIdentity identity;
+    private final GroupMemberIdentity identity;
     private final long joinedAtMs;
     private GroupMemberTimeouts timeouts;
     private List<Protocol> protocols;
@@ -44,7 +44,8 @@ final class ClassicMember {
         SYNC
     }
 
-    ClassicMember(MemberIdentity identity, long joinedAtMs, GroupMemberTimeouts timeouts, List<Protocol> protocols) {
+    ClassicMember(
+            GroupMemberIdentity identity, long joinedAtMs, GroupMemberTimeouts timeouts, List<Protocol> protocols) {
         this.identity = identity;
         this.joinedAtMs = joinedAtMs;
         this.timeouts = timeouts;
@@ -55,7 +56,7 @@ final class ClassicMember {
         return identity.memberId();
     }
 
-    MemberIdentity identity() {
+    GroupMemberIdentity identity() {
         return identity;
     }
 

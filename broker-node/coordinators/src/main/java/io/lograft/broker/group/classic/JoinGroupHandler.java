@@ -1,6 +1,7 @@
 package io.lograft.broker.group.classic;
 
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.Refused;
@@ -8,7 +9,6 @@ import io.lograft.broker.group.GroupRequest.Join;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.JoinGroupValidator;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class JoinGroupHandler {
     }
 
     void handle(long requestId, Join request, GroupContext context) {
-        MemberIdentity identity = request.identity();
+        GroupMemberIdentity identity = request.identity();
         Optional<ClassicMember> known = identity.memberId().isEmpty()
                 ? members.findStatic(identity.instanceId())
                 : members.find(identity.memberId());
@@ -56,7 +56,7 @@ final class JoinGroupHandler {
      * Checks the ids. A join carries no generation, so it counts as newer than a member that is known only from the
      * log.
      */
-    private Optional<Refused> refusal(MemberIdentity identity) {
+    private Optional<Refused> refusal(GroupMemberIdentity identity) {
         return members.findStatic(identity.instanceId())
                         .filter(holder -> !holder.hasMadeContact())
                         .isPresent()
@@ -65,9 +65,10 @@ final class JoinGroupHandler {
     }
 
     private ClassicMember newMember(Join request, GroupContext context) {
-        MemberIdentity given = request.identity();
+        GroupMemberIdentity given = request.identity();
         String id = request.promisedId().isEmpty() ? context.newMemberId(given.clientId()) : request.promisedId();
-        MemberIdentity identity = new MemberIdentity(id, given.instanceId(), given.clientId(), given.clientHost());
+        GroupMemberIdentity identity =
+                new GroupMemberIdentity(id, given.instanceId(), given.clientId(), given.clientHost());
         return new ClassicMember(
                 identity,
                 context.wallMs(),

@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.ConsumerProtocolCodec;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.CurrentAssignment;
 import io.lograft.broker.group.GroupReply;
@@ -14,7 +15,6 @@ import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.JoinGroupValidator;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class ClassicMemberHandler {
     }
 
     void join(long requestId, Join request, GroupContext context) {
-        MemberIdentity given = request.identity();
+        GroupMemberIdentity given = request.identity();
         Optional<ConsumerGroupMember> former = given.memberId().isEmpty()
                 ? membership.members().withInstance(given.instanceId())
                 : membership.members().find(given.memberId());
@@ -85,12 +85,12 @@ final class ClassicMemberHandler {
             ConsumerProtocolCodec.MemberMetadata offer,
             Optional<ConsumerMemberState> former,
             GroupContext context) {
-        MemberIdentity given = request.identity();
+        GroupMemberIdentity given = request.identity();
         boolean isNew = given.memberId().isEmpty();
         String id = isNew ? request.promisedId() : given.memberId();
         return new ConsumerMemberState(
                 isNew
-                        ? new MemberIdentity(
+                        ? new GroupMemberIdentity(
                                 id.isEmpty() ? context.newMemberId(given.clientId()) : id,
                                 given.instanceId(),
                                 given.clientId(),
@@ -167,14 +167,14 @@ final class ClassicMemberHandler {
         });
     }
 
-    private GroupReply serve(MemberRef ref, GroupContext context, Function<ConsumerGroupMember, GroupReply> answer) {
+    private GroupReply serve(MemberRef ref, GroupContext context, Function<ConsumerGroupMember, GroupReply> response) {
         Optional<Refused> refusal = refusal(ref);
         if (refusal.isPresent()) {
             return refusal.get();
         }
         ConsumerGroupMember member = membership.members().find(ref.memberId()).orElseThrow();
         renewSession(member, context);
-        return answer.apply(member);
+        return response.apply(member);
     }
 
     /** Administrators remove members of both protocols with this request. */

@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
@@ -14,7 +15,6 @@ import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -147,7 +147,7 @@ public final class ConsumerGroup implements Group {
     }
 
     @Override
-    public boolean mayRead(TopicId topic, TopicCatalog topics) {
+    public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
         return membership.subscribesTo(topic);
     }
 

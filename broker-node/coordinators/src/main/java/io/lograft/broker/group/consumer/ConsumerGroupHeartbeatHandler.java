@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupContext;
 import io.lograft.broker.group.GroupErrorReason;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.CurrentAssignment;
@@ -9,7 +10,6 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -59,7 +59,7 @@ final class ConsumerGroupHeartbeatHandler {
     }
 
     private Optional<Refused> memberRefusal(ConsumerHeartbeat request) {
-        MemberIdentity identity = request.identity();
+        GroupMemberIdentity identity = request.identity();
         Optional<ConsumerGroupMember> known = membership.members().find(identity.memberId());
         if (request.memberEpoch() != ConsumerHeartbeat.JOINING) {
             Optional<Refused> refusal = refusal(identity.memberId(), identity.instanceId());

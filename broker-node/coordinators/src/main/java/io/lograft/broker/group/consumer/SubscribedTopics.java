@@ -1,7 +1,7 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.group.TopicPattern;
 import io.lograft.model.TopicId;
 import java.util.Collection;
@@ -22,7 +22,7 @@ import java.util.TreeSet;
 record SubscribedTopics(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<TopicId, Integer> partitionCounts) {
     static final SubscribedTopics NONE = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
 
-    static SubscribedTopics of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+    static SubscribedTopics of(Collection<ConsumerMemberState> members, GroupCoordinatorTopicView catalog) {
         SubscribedTopics subscribed = new SubscribedTopics(new TreeMap<>(), new TreeMap<>());
         Map<String, List<String>> matches = new HashMap<>();
         for (ConsumerMemberState member : members) {
@@ -39,7 +39,7 @@ record SubscribedTopics(SortedMap<String, SortedSet<TopicId>> topics, SortedMap<
         return subscribed;
     }
 
-    private void add(String name, TopicCatalog catalog, SortedSet<TopicId> topics) {
+    private void add(String name, GroupCoordinatorTopicView catalog, SortedSet<TopicId> topics) {
         catalog.find(name).ifPresent(topic -> {
             topics.add(topic.id());
             partitionCounts.put(topic.id(), topic.partitionCount());

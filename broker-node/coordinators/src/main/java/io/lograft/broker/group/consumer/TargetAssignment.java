@@ -1,8 +1,8 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.group.assign.AssignorInput;
 import io.lograft.broker.group.assign.CoordinatorAssignor;
 import io.lograft.model.PartitionId;
@@ -38,7 +38,7 @@ final class TargetAssignment {
         this.byMember = byMember;
     }
 
-    static TargetAssignment of(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+    static TargetAssignment of(Collection<ConsumerMemberState> members, GroupCoordinatorTopicView catalog) {
         SubscribedTopics interest = SubscribedTopics.of(members, catalog);
         SortedMap<String, AssignorInput.Member> inputs = new TreeMap<>();
         for (ConsumerMemberState member : members) {
@@ -80,7 +80,7 @@ final class TargetAssignment {
     }
 
     /** Returns true if the members' subscribed topics or their partition counts have changed. */
-    boolean isOutdated(Collection<ConsumerMemberState> members, TopicCatalog catalog) {
+    boolean isOutdated(Collection<ConsumerMemberState> members, GroupCoordinatorTopicView catalog) {
         return !subscribed.equals(SubscribedTopics.of(members, catalog));
     }
 

@@ -7,6 +7,7 @@ import io.lograft.broker.coordinator.CoordinatorInbox;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
@@ -14,7 +15,6 @@ import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest,
     }
 
     /** Notifies the shard that topics or partitions were added or removed. */
-    public void topicsChanged(TopicCatalog topics, CoordinatorCallContext<GroupReply> turn) {
+    public void topicsChanged(GroupCoordinatorTopicView topics, CoordinatorCallContext<GroupReply> turn) {
         decide(turn, (now, effects) -> shard.topicsChanged(topics, now, effects));
     }
 

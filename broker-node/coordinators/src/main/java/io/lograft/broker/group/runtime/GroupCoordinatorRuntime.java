@@ -3,16 +3,16 @@ package io.lograft.broker.group.runtime;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.GroupTransaction;
-import io.lograft.broker.group.TopicCatalog;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.group.OffsetCommitTransactionId;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.Comparator;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Runs the group coordinator shards of this broker, and routes requests and metadata changes to them. Thread-safe. */
-public final class GroupCoordinatorRuntime implements PartitionRegistry.Watcher {
+public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watcher {
     private final CoordinatorRuntime<GroupCoordinatorCore, GroupRequest, GroupReply> runtime;
     private final Supplier<ClusterImage> image;
     private final GroupSettings settings;
@@ -73,7 +73,7 @@ public final class GroupCoordinatorRuntime implements PartitionRegistry.Watcher 
         resolver = transactions;
     }
 
-    private void resolve(String groupId, GroupTransaction transaction, Consumer<Boolean> ended) {
+    private void resolve(String groupId, OffsetCommitTransactionId transaction, Consumer<Boolean> ended) {
         resolver.resolve(groupId, transaction, ended);
     }
 
@@ -82,19 +82,19 @@ public final class GroupCoordinatorRuntime implements PartitionRegistry.Watcher 
     }
 
     @Override
-    public void added(PartitionRuntime partition) {
+    public void added(ReplicaRuntime partition) {
         runtime.added(partition);
     }
 
     @Override
-    public void removed(PartitionRuntime partition) {
+    public void removed(ReplicaRuntime partition) {
         runtime.removed(partition);
     }
 
     /** Notifies the groups of topics and partitions that were added or removed. Runs on the metadata loop. */
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
-            TopicCatalog catalog = new MetadataTopicCatalog(now, image, mayRead);
+            GroupCoordinatorTopicView catalog = new MetadataTopicCatalog(now, image, mayRead);
             runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
             if (before.topics().stream()
                     .anyMatch(topic -> now.isCutToUploadsSince(topic.id(), topic.restoredEpoch()))) {

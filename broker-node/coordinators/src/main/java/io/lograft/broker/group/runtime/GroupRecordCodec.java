@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupTransaction;
-import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.Subscription;
 import io.lograft.model.PartitionId;
@@ -277,7 +277,8 @@ public final class GroupRecordCodec {
         if (value.isPresent()) {
             PendingOffsetValue stored = PendingOffsetValue.parseFrom(value.get());
             commit = Optional.of(new GroupRecord.PendingCommit(
-                    new GroupTransaction(key.getProducerId(), stored.getProducerEpoch(), stored.getTransactionNumber()),
+                    new OffsetCommitTransactionId(
+                            key.getProducerId(), stored.getProducerEpoch(), stored.getTransactionNumber()),
                     committed(stored.getOffset())));
         }
         return new GroupRecord.PendingOffset(group, key.getProducerId(), partition(key.getPartition()), commit);
@@ -293,7 +294,7 @@ public final class GroupRecordCodec {
                 group,
                 id,
                 Optional.of(new GroupRecord.ShareMemberState(
-                        new MemberIdentity(id, "", member.getClientId(), member.getClientHost()),
+                        new GroupMemberIdentity(id, "", member.getClientId(), member.getClientHost()),
                         member.getTopicsList(),
                         member.getReadsAllPartitions(),
                         member.getSessionTimeoutMs(),
@@ -317,7 +318,7 @@ public final class GroupRecordCodec {
                 value.getLeaderId(),
                 value.getMembersList().stream()
                         .map(member -> new GroupRecord.ClassicMemberState(
-                                new MemberIdentity(
+                                new GroupMemberIdentity(
                                         member.getMemberId(),
                                         member.getGroupInstanceId(),
                                         member.getClientId(),
@@ -333,7 +334,7 @@ public final class GroupRecordCodec {
 
     private static GroupRecord.ConsumerMemberState member(String id, ConsumerMemberValue value) {
         return new GroupRecord.ConsumerMemberState(
-                new MemberIdentity(id, value.getGroupInstanceId(), value.getClientId(), value.getClientHost()),
+                new GroupMemberIdentity(id, value.getGroupInstanceId(), value.getClientId(), value.getClientHost()),
                 new GroupMemberTimeouts(value.getSessionTimeoutMs(), value.getRebalanceTimeoutMs()),
                 new Subscription(
                         value.getAssignor(), value.getTopicsList(), value.getTopicPattern(), value.getPatternReader()),

@@ -1,6 +1,6 @@
 package io.lograft.broker.group.runtime;
 
-import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
@@ -16,10 +16,10 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * Implements the group coordinator's {@code TopicCatalog} on a metadata image. Immutable, except that leader epochs are
- * current and the list of names is built lazily.
+ * Implements the group coordinator's {@code GroupCoordinatorTopicView} on a metadata image. Immutable, except that
+ * leader epochs are current and the list of names is built lazily.
  */
-final class MetadataTopicCatalog implements TopicCatalog {
+final class MetadataTopicCatalog implements GroupCoordinatorTopicView {
     private final ClusterImage image;
     private final Supplier<ClusterImage> newest;
     private final BiPredicate<String, String> mayRead;

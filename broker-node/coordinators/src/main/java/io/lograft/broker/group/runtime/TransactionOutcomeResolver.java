@@ -1,6 +1,6 @@
 package io.lograft.broker.group.runtime;
 
-import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import java.util.function.Consumer;
 
 /**
@@ -17,5 +17,5 @@ public interface TransactionOutcomeResolver {
      * @param ended to be called from any thread, and only if the transaction is no longer open: with true if it was
      *     committed, with false if it was aborted or its coordinator does not know it
      */
-    void resolve(String groupId, GroupTransaction transaction, Consumer<Boolean> ended);
+    void resolve(String groupId, OffsetCommitTransactionId transaction, Consumer<Boolean> ended);
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.group.share;
 
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupRecord.ShareMemberState;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +22,8 @@ final class ShareAssignor {
     private ShareAssignor() {}
 
     /** The partitions of each member, by its id. */
-    static Map<String, Set<PartitionId>> assign(Collection<ShareMemberState> members, TopicCatalog catalog) {
+    static Map<String, Set<PartitionId>> assign(
+            Collection<ShareMemberState> members, GroupCoordinatorTopicView catalog) {
         Map<String, Set<PartitionId>> assignment = new HashMap<>();
         SortedMap<String, List<String>> readersByTopic = new TreeMap<>();
         for (ShareMemberState member : members) {
@@ -53,7 +54,7 @@ final class ShareAssignor {
         return assignment;
     }
 
-    private static List<PartitionId> partitions(String name, TopicCatalog catalog) {
+    private static List<PartitionId> partitions(String name, GroupCoordinatorTopicView catalog) {
         return catalog.find(name).stream()
                 .flatMap(topic -> IntStream.range(0, topic.partitionCount())
                         .mapToObj(partition -> new PartitionId(topic.id(), partition)))

@@ -2,6 +2,7 @@ package io.lograft.broker.group.share;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupMemberTimeouts;
@@ -20,7 +21,6 @@ import io.lograft.broker.group.GroupRequest.ShareLimits;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -301,7 +301,7 @@ public final class ShareGroup implements Group {
     }
 
     @Override
-    public boolean mayRead(TopicId topic, TopicCatalog topics) {
+    public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
         throw onlyOfConsumerGroups();
     }
 

@@ -27,7 +27,7 @@ import java.util.stream.LongStream;
 final class PendingDeadLetterTracker {
     private static final int LETTERS_BYTES_MAX = 256 << 10;
 
-    private final QueueLog log;
+    private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueDirtyPageTracker changes;
     private final Supplier<QueuePolicy> policy;
@@ -64,7 +64,7 @@ final class PendingDeadLetterTracker {
     private long movedChange;
 
     PendingDeadLetterTracker(
-            QueueLog log,
+            QueuePartitionLogView log,
             QueueRecordStateTracker unfinished,
             QueueDirtyPageTracker changes,
             Supplier<QueuePolicy> policy,

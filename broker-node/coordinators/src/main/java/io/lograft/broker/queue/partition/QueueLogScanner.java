@@ -13,7 +13,7 @@ final class QueueLogScanner {
     /** Records and batches that one call looks at, apart from the rest of the last batch. */
     static final int BUDGET = 4096;
 
-    private final QueueLog log;
+    private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueDirtyPageTracker changes;
     private final QueueKeyOrderTracker lanes;
@@ -34,7 +34,10 @@ final class QueueLogScanner {
     private long keysKnownBelow;
 
     QueueLogScanner(
-            QueueLog log, QueueRecordStateTracker unfinished, QueueDirtyPageTracker changes, QueueStateHeader head) {
+            QueuePartitionLogView log,
+            QueueRecordStateTracker unfinished,
+            QueueDirtyPageTracker changes,
+            QueueStateHeader head) {
         this.log = log;
         this.unfinished = unfinished;
         this.changes = changes;

@@ -1,22 +1,22 @@
 package io.lograft.broker.queue.partition;
 
 import io.lograft.broker.queue.AcquireLimits;
-import io.lograft.broker.queue.BlockingQueueRecord;
 import io.lograft.broker.queue.DeadLetter;
 import io.lograft.broker.queue.DeadLetterRedriveProgress;
 import io.lograft.broker.queue.DeadRecordReference;
 import io.lograft.broker.queue.ParsedDeadLetter;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueueKeyHasher;
 import io.lograft.broker.queue.QueueLeaseGrant;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.RedriveCounts;
 import io.lograft.broker.queue.SelectedDeadLetters;
 import io.lograft.model.ErrorCode;
@@ -44,7 +44,7 @@ public final class QueuePartition {
     private static final int WRITE_BYTES = 1 << 20;
     private static final int RECLAIM_STEPS_MAX = 256;
 
-    private final QueueLog log;
+    private final QueuePartitionLogView log;
     private final QueueDirtyPageTracker changes = new QueueDirtyPageTracker();
     private final QueueRecordStateTracker unfinished;
     private final QueueLeaseTracker leases = new QueueLeaseTracker();
@@ -69,7 +69,8 @@ public final class QueuePartition {
     private int writingCount;
 
     /** Loads persisted state. Throws as {@link QueueStateHeader#decode} does. */
-    public QueuePartition(QueueLog log, QueuePolicy policy, QueueStateHeader head, SortedMap<Long, ByteBuffer> pages) {
+    public QueuePartition(
+            QueuePartitionLogView log, QueuePolicy policy, QueueStateHeader head, SortedMap<Long, ByteBuffer> pages) {
         this.log = log;
         unfinished = new QueueRecordStateTracker(changes, head.deadCount(), head.expiredCount());
         scan = new QueueLogScanner(log, unfinished, changes, head);
@@ -396,7 +397,7 @@ public final class QueuePartition {
      * Returns the partition's status. {@code shellBlockedReason} is the shell's reason why the partition is blocked, or
      * empty.
      */
-    public QueueStatus status(String shellBlockedReason, QueueClockReading time) {
+    public QueuePartitionStatus status(String shellBlockedReason, QueueClockReading time) {
         // Markers and empty batches at the scan's place are no lag.
         prepareRecords(1, time.wallMs());
         return statusReporter.status(
@@ -420,10 +421,11 @@ public final class QueuePartition {
     }
 
     /** Runs an explain, retry or redrive command. Other commands only return the status. */
-    public QueueAdminResult run(QueueAdminCommand command, String shellBlockedReason, QueueClockReading time) {
+    public QueueAdminResult run(
+            QueuePartitionAdminOperation command, String shellBlockedReason, QueueClockReading time) {
         Optional<ByteBuffer> key = switch (command) {
-            case QueueAdminCommand.Explain explain -> explain.key();
-            case QueueAdminCommand.Retry retry -> retry.key();
+            case QueuePartitionAdminOperation.Explain explain -> explain.key();
+            case QueuePartitionAdminOperation.Retry retry -> retry.key();
             default -> Optional.empty();
         };
         prepareRecords(1, time.wallMs());
@@ -433,8 +435,8 @@ public final class QueuePartition {
         long keyHash = key.map(QueueKeyHasher::of).orElse(QueueKeyHasher.UNKNOWN);
         Predicate<OpenQueueRecord> isSelected = record -> key.isEmpty() || record.keyHash == keyHash;
         long changedCount = switch (command) {
-            case QueueAdminCommand.Retry retry -> endPauses(isSelected);
-            case QueueAdminCommand.Redrive redrive -> reopener.reopen(redrive.offsets(), time.wallMs());
+            case QueuePartitionAdminOperation.Retry retry -> endPauses(isSelected);
+            case QueuePartitionAdminOperation.Redrive redrive -> reopener.reopen(redrive.offsets(), time.wallMs());
             default -> 0;
         };
         if (changedCount < 0) {
@@ -442,7 +444,7 @@ public final class QueuePartition {
                     ErrorCode.BUSY,
                     shellBlockedReason.isEmpty() ? "the records cannot be read or stored yet" : shellBlockedReason);
         }
-        List<BlockingQueueRecord> blockingRecords = command instanceof QueueAdminCommand.Explain
+        List<QueueRecordDiagnosis> blockingRecords = command instanceof QueuePartitionAdminOperation.Explain
                 ? statusReporter.blockingRecords(isSelected, time)
                 : List.of();
         return new QueueAdminResult(

@@ -42,7 +42,7 @@ final class QueueRecordExpirer {
     }
 
     /** Expires the records below the log start. Returns false if it must continue after the next write. */
-    boolean advanceToStartOf(QueueLog log) {
+    boolean advanceToStartOf(QueuePartitionLogView log) {
         long logStartOffset = log.startOffset();
         if (logStartOffset <= doneBelow) {
             return true;

@@ -21,7 +21,7 @@ import java.util.PriorityQueue;
  * the last attempt only while idle. See {@link WorkerIsolation}.
  */
 final class QueueRecordSelector {
-    private final QueueLog log;
+    private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueLeaseTracker leases;
     private final QueueLeaseTracker.Lease lease;
@@ -45,7 +45,7 @@ final class QueueRecordSelector {
     private int rangeAttempt;
 
     QueueRecordSelector(
-            QueueLog log,
+            QueuePartitionLogView log,
             QueueRecordStateTracker unfinished,
             QueueLeaseTracker leases,
             QueueLeaseTracker.Lease lease,

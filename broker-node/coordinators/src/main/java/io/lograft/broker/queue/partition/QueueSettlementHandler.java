@@ -29,14 +29,14 @@ final class QueueSettlementHandler {
     /** A century, which keeps a due time from overflowing. */
     private static final long PAUSE_MS_MAX = 100 * 365 * 86_400_000L;
 
-    private final QueueLog log;
+    private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueLeaseTracker leases;
     private final PendingDeadLetterTracker deadLetters;
     private final Supplier<QueuePolicy> policy;
 
     QueueSettlementHandler(
-            QueueLog log,
+            QueuePartitionLogView log,
             QueueRecordStateTracker unfinished,
             QueueLeaseTracker leases,
             PendingDeadLetterTracker deadLetters,

@@ -1,8 +1,8 @@
 package io.lograft.broker.queue.partition;
 
-import io.lograft.broker.queue.BlockingQueueRecord;
 import io.lograft.broker.queue.QueueClockReading;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.record.DecodedRecord;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -27,22 +27,22 @@ final class QueueStatusReporter {
                 .thenComparingLong(candidate -> -candidate.record().offset);
     }
 
-    private final QueueLog log;
+    private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueLogScanner scan;
 
-    QueueStatusReporter(QueueLog log, QueueRecordStateTracker unfinished, QueueLogScanner scan) {
+    QueueStatusReporter(QueuePartitionLogView log, QueueRecordStateTracker unfinished, QueueLogScanner scan) {
         this.log = log;
         this.unfinished = unfinished;
         this.scan = scan;
     }
 
-    QueueStatus status(String blockedReason, long wallMs) {
+    QueuePartitionStatus status(String blockedReason, long wallMs) {
         OpenQueueRecordLookup records = unfinished.records();
         long dueDelays = dueCount(OpenQueueRecord.State.DELAYED, wallMs);
         long duePauses = dueCount(OpenQueueRecord.State.PAUSED, wallMs);
         long endOffset = Math.max(scan.next, log.endOffset());
-        return new QueueStatus(
+        return new QueuePartitionStatus(
                 startOffset(),
                 endOffset,
                 unfinished.readyCount() + dueDelays + duePauses + log.gaps().countBetween(scan.next, endOffset),
@@ -80,7 +80,7 @@ final class QueueStatusReporter {
         return Math.min(firstSinceMs < 0 ? wallMs : firstSinceMs, unfinished.nextDueMs());
     }
 
-    List<BlockingQueueRecord> blockingRecords(Predicate<OpenQueueRecord> isSelected, QueueClockReading time) {
+    List<QueueRecordDiagnosis> blockingRecords(Predicate<OpenQueueRecord> isSelected, QueueClockReading time) {
         PriorityQueue<Candidate> worst = new PriorityQueue<>(Candidate.LEAST_FIRST);
         Set<QueueKeyBacklog> seen = new HashSet<>();
         unfinished.records().forEach(record -> {
@@ -98,18 +98,18 @@ final class QueueStatusReporter {
                 .toList();
     }
 
-    private BlockingQueueRecord describe(OpenQueueRecord record, long behind, QueueClockReading time) {
-        BlockingQueueRecord.Cause cause = switch (record.state()) {
-            case LEASED -> BlockingQueueRecord.Cause.LEASED;
-            case DYING -> BlockingQueueRecord.Cause.DYING;
+    private QueueRecordDiagnosis describe(OpenQueueRecord record, long behind, QueueClockReading time) {
+        QueueRecordDiagnosis.Cause cause = switch (record.state()) {
+            case LEASED -> QueueRecordDiagnosis.Cause.LEASED;
+            case DYING -> QueueRecordDiagnosis.Cause.DYING;
             case PAUSED ->
-                record.dueMs > time.wallMs() ? BlockingQueueRecord.Cause.WAITING : BlockingQueueRecord.Cause.READY;
+                record.dueMs > time.wallMs() ? QueueRecordDiagnosis.Cause.WAITING : QueueRecordDiagnosis.Cause.READY;
             case DELAYED ->
-                record.dueMs > time.wallMs() ? BlockingQueueRecord.Cause.DELAYED : BlockingQueueRecord.Cause.READY;
-            case READY, QUEUED, DONE -> BlockingQueueRecord.Cause.READY;
+                record.dueMs > time.wallMs() ? QueueRecordDiagnosis.Cause.DELAYED : QueueRecordDiagnosis.Cause.READY;
+            case READY, QUEUED, DONE -> QueueRecordDiagnosis.Cause.READY;
         };
         QueueLeaseTracker.Lease lease = record.lease;
-        return new BlockingQueueRecord(
+        return new QueueRecordDiagnosis(
                 record.offset,
                 keyAt(record.offset),
                 cause,
@@ -126,6 +126,6 @@ final class QueueStatusReporter {
                 .map(batch -> batch.records(Set.of(offset)).get(offset))
                 .map(DecodedRecord::key)
                 .map(key ->
-                        ByteBuffer.wrap(Arrays.copyOf(key, Math.min(key.length, BlockingQueueRecord.KEY_BYTES_MAX))));
+                        ByteBuffer.wrap(Arrays.copyOf(key, Math.min(key.length, QueueRecordDiagnosis.KEY_BYTES_MAX))));
     }
 }

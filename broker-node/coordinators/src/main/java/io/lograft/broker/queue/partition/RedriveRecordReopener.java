@@ -21,7 +21,7 @@ final class RedriveRecordReopener {
     /** The result of looking up a record in the log. */
     private record RecordInfo(boolean isPresent, long keyHash, boolean isDelayed) {}
 
-    private final QueueLog log;
+    private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueDirtyPageTracker changes;
     private final QueueLogScanner scan;
@@ -30,7 +30,10 @@ final class RedriveRecordReopener {
     private final Map<DeadRecordReference, RecordInfo> recordInfos = new HashMap<>();
 
     RedriveRecordReopener(
-            QueueLog log, QueueRecordStateTracker unfinished, QueueDirtyPageTracker changes, QueueLogScanner scan) {
+            QueuePartitionLogView log,
+            QueueRecordStateTracker unfinished,
+            QueueDirtyPageTracker changes,
+            QueueLogScanner scan) {
         this.log = log;
         this.unfinished = unfinished;
         this.changes = changes;

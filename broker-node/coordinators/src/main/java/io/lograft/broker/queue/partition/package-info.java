@@ -4,7 +4,7 @@
  * <p>The entry class is {@code QueuePartition}, one for each queue and partition. It keeps what is unfinished, and not
  * a window of offsets. The other public types are its log and its stored state.
  *
- * <p>Pure: no thread, clock or I/O. The log is read through the port {@code QueueLog}. May use only the model, the
- * record format and the values of package {@code queue}.
+ * <p>Pure: no thread, clock or I/O. The log is read through the port {@code QueuePartitionLogView}. May use only the
+ * model, the record format and the values of package {@code queue}.
  */
 package io.lograft.broker.queue.partition;

@@ -7,23 +7,23 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.DeadLetterPosition;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.redrive.DeadLetterRedrive;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.redrive.SelectiveRedriveProcedure;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
 import io.lograft.broker.queue.service.QueueOperations;
-import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.queue.store.QueueStateRequestRouter;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
-import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
@@ -80,7 +80,7 @@ public final class BrokerQueueService implements QueueOperations {
      */
     public record Local(
             ProduceBatchDispatcher.Environment intakes,
-            PartitionReader reader,
+            PartitionFetchCursorFactory reader,
             LeaderOffsetLookup offsets,
             EventLoopGroup loops,
             long bytesMax) {}
@@ -94,10 +94,10 @@ public final class BrokerQueueService implements QueueOperations {
      * {@link #imageChanged}.
      */
     public static BrokerQueueService attach(Cluster cluster, Local local, QueueSettingsResolver settings) {
-        BrokerQueueService made = new BrokerQueueService(cluster, local, settings);
-        local.intakes().partitions().watch(made.store);
-        local.intakes().partitions().watch(new QueueRetentionHoldInstaller(made.context));
-        return made;
+        BrokerQueueService created = new BrokerQueueService(cluster, local, settings);
+        local.intakes().partitions().watch(created.store);
+        local.intakes().partitions().watch(new QueueRetentionHoldInstaller(created.context));
+        return created;
     }
 
     private BrokerQueueService(Cluster cluster, Local local, QueueSettingsResolver settings) {
@@ -150,12 +150,14 @@ public final class BrokerQueueService implements QueueOperations {
     }
 
     @Override
-    public QueueWorker open(String queue, String member, QueueWorkerKind kind, QueueWorker.Listener listener) {
+    public BrokerQueueWorkerSession open(
+            String queue, String member, QueueWorkerKind kind, BrokerQueueWorkerSession.Listener listener) {
         return new QueueWorkerSession(context, queue, member, kind, listener);
     }
 
     @Override
-    public CompletableFuture<QueueAdminResult> command(String queue, PartitionId partition, QueueAdminCommand command) {
+    public CompletableFuture<QueueAdminResult> command(
+            String queue, PartitionId partition, QueuePartitionAdminOperation command) {
         return context.peers()
                 .sendToLeader(QueuePeerMessageCodec.requestFor(queue, partition)
                         .setCommand(QueuePeerMessageCodec.message(command))

@@ -2,12 +2,12 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueBatch;
-import io.lograft.broker.queue.partition.QueueLog;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.queue.partition.QueuePartitionLogView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
@@ -25,7 +25,7 @@ import java.util.Optional;
  *
  * <p>Owned by: the queue's loop.
  */
-final class CachingQueueLog implements QueueLog {
+final class CachingQueueLog implements QueuePartitionLogView {
     private static final int SEQUENTIAL_READ_BYTES = 512 << 10;
 
     /** A retry needs one batch. */
@@ -38,10 +38,10 @@ final class CachingQueueLog implements QueueLog {
 
     private static final long RETRY_BACKOFF_MS = 1_000;
     private static final long IDLE_MS = 2_000;
-    private static final ReadBuffers BUFFERS = ReadBuffers.unpooled();
+    private static final FetchBufferPool BUFFERS = FetchBufferPool.unpooled();
 
     private final QueueContext context;
-    private final PartitionRuntime partition;
+    private final ReplicaRuntime partition;
     private final int leaderEpoch;
     private final EventLoop loop;
     private final Runnable wake;
@@ -55,14 +55,14 @@ final class CachingQueueLog implements QueueLog {
     private long usedAtMs;
 
     /** Waits for a slow source at {@code preparingOffset}, or null. */
-    private ReadCursor preparing;
+    private PartitionFetchCursor preparing;
 
     private long preparingOffset;
     private long preparingSinceMs;
     private String failure = "";
     private long failedAtMs;
 
-    CachingQueueLog(QueueContext context, PartitionRuntime partition, int leaderEpoch, EventLoop loop, Runnable wake) {
+    CachingQueueLog(QueueContext context, ReplicaRuntime partition, int leaderEpoch, EventLoop loop, Runnable wake) {
         this.context = context;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
@@ -91,7 +91,7 @@ final class CachingQueueLog implements QueueLog {
 
     @Override
     public long endOffset() {
-        ReplicaReadView view = partition.view();
+        ReplicaReadBounds view = partition.view();
         return isolation == Isolation.COMMITTED ? view.lastStableOffset() : view.highWatermark();
     }
 
@@ -116,7 +116,7 @@ final class CachingQueueLog implements QueueLog {
         boolean isRemote = offset >= startOffset() && offset < partition.log().logStartOffset();
         return isRemote && cache.find(offset).isEmpty()
                 ? context.local().offsets().estimateMs(partition, offset)
-                : QueueLog.super.timestampAt(offset);
+                : QueuePartitionLogView.super.timestampAt(offset);
     }
 
     private void read(long offset) {
@@ -127,13 +127,13 @@ final class CachingQueueLog implements QueueLog {
         int bytes = isSequential(offset) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
         FetchStartPosition start =
                 new FetchStartPosition(offset, leaderEpoch, -1, FetchStartPosition.Style.REQUEST, isolation);
-        ReadCursor cursor = context.local().reader().open(partition.id(), start, loop, this::prepared);
+        PartitionFetchCursor cursor = context.local().reader().open(partition.id(), start, loop, this::prepared);
         List<ByteBuffer> slices = List.of();
         if (bytes == SINGLE_READ_BYTES) {
             cursor.expectOneBatch();
         }
         if (cursor.poll()) {
-            ReadCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
+            PartitionFetchCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
             slices = batches.slices();
             cacheBatches(offset, batches);
             if (bytes == SINGLE_READ_BYTES && !slices.isEmpty()) {
@@ -169,7 +169,7 @@ final class CachingQueueLog implements QueueLog {
     }
 
     /** The queue notices a new leader and a new log start by itself, so only a failed read is remembered. */
-    private void end(ReadCursor cursor) {
+    private void end(PartitionFetchCursor cursor) {
         cursor.close();
         failure = cursor.refusal()
                 .filter(refused -> refused.code() == ErrorCode.STORAGE_ERROR
@@ -179,7 +179,7 @@ final class CachingQueueLog implements QueueLog {
         failedAtMs = loop.clock().nowMs();
     }
 
-    private void cacheBatches(long offset, ReadCursor.Batches batches) {
+    private void cacheBatches(long offset, PartitionFetchCursor.Batches batches) {
         cache.evictTo(context.memory().isCacheFull() ? SEQUENTIAL_READ_BYTES : CACHED_BYTES_MAX);
         long from = offset;
         for (ByteBuffer slice : batches.slices()) {

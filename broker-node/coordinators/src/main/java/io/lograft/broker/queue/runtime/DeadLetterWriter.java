@@ -5,8 +5,8 @@ import io.lograft.broker.queue.DeadLetter;
 import io.lograft.broker.queue.partition.QueuePartition;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.QueueSettingTable;
-import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
@@ -122,16 +122,16 @@ final class DeadLetterWriter {
                         term.queue, new PartitionId(attempt.topic().id(), attempt.partition()))
                 .setDeadLetters(UnsafeByteOperations.unsafeWrap(batch))
                 .build();
-        CompletableFuture<AskAboutQueueResponse> answer = batch.length > RecordSettingTable.BATCH_BYTES_LIMIT
+        CompletableFuture<AskAboutQueueResponse> answer = batch.length > ProducedRecordSettingTable.BATCH_BYTES_LIMIT
                 ? CompletableFuture.completedFuture(
                         QueuePeerMessageCodec.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
                 : term.context.peers().sendToLeader(request);
         term.when(answer, response -> onResponse(attempt, batch.length, response));
     }
 
-    private void onResponse(Attempt attempt, int sizeBytes, AskAboutQueueResponse answer) {
+    private void onResponse(Attempt attempt, int sizeBytes, AskAboutQueueResponse response) {
         List<DeadLetter> letters = attempt.letters();
-        ErrorCode code = QueuePeerMessageCodec.error(answer);
+        ErrorCode code = QueuePeerMessageCodec.error(response);
         long last = letters.getLast().sequence();
         if (code == ErrorCode.NONE) {
             core.deadLettersWritten(last);
@@ -148,7 +148,7 @@ final class DeadLetterWriter {
         } else if (code == ErrorCode.RECORD_TOO_LARGE) {
             attempt.withNextCodec().ifPresentOrElse(this::send, () -> setAside(attempt, sizeBytes));
         } else {
-            backOff(answer.getFailure().getMessage());
+            backOff(response.getFailure().getMessage());
         }
     }
 
@@ -172,11 +172,12 @@ final class DeadLetterWriter {
     private static String tooLarge(Attempt attempt, int sizeBytes) {
         String letter =
                 "the letter of offset " + attempt.letters().getFirst().offset() + " has " + sizeBytes + " bytes";
-        return sizeBytes > RecordSettingTable.BATCH_BYTES_LIMIT
+        return sizeBytes > ProducedRecordSettingTable.BATCH_BYTES_LIMIT
                 ? letter + ", which no topic takes. To go on without the record's content, set "
                         + QueueSettingTable.SHARE_DEAD_LETTER_COPY.key() + "=false on the queue for a moment"
                 : letter + ", which is too large for the topic '"
-                        + attempt.topic().name() + "'. Raise its " + RecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
+                        + attempt.topic().name() + "'. Raise its "
+                        + ProducedRecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
     }
 
     private void backOff(String why) {

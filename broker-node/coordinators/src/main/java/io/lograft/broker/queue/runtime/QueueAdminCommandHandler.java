@@ -1,13 +1,13 @@
 package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueClockReading;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.partition.QueueStateHeader;
 import io.lograft.broker.queue.service.DeadLetterTopicConfigRules;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -32,8 +32,9 @@ final class QueueAdminCommandHandler {
         this.respond = respond;
     }
 
-    void run(QueueAdminCommand command) {
-        if (command instanceof QueueAdminCommand.Start || command instanceof QueueAdminCommand.Reset) {
+    void run(QueuePartitionAdminOperation command) {
+        if (command instanceof QueuePartitionAdminOperation.Start
+                || command instanceof QueuePartitionAdminOperation.Reset) {
             queue.find(partition, this::refused).ifPresent(term -> {
                 if (isLoop(term)) {
                     respond.accept(QueueAdminResult.refused(
@@ -57,30 +58,31 @@ final class QueueAdminCommandHandler {
                 && !term.image().remote().isBeingRestored();
     }
 
-    private void carryOut(QueueAdminCommand command) {
+    private void carryOut(QueuePartitionAdminOperation command) {
         switch (command) {
-            case QueueAdminCommand.Reset reset
+            case QueuePartitionAdminOperation.Reset reset
             when reset.offset() < 0 ->
                 respond.accept(QueueAdminResult.refused(
                         ErrorCode.INVALID_REQUEST, "the offset " + reset.offset() + " is negative"));
-            case QueueAdminCommand.Redrive redrive
-            when redrive.offsets().size() > QueueAdminCommand.Redrive.OFFSETS_MAX ->
+            case QueuePartitionAdminOperation.Redrive redrive
+            when redrive.offsets().size() > QueuePartitionAdminOperation.Redrive.OFFSETS_MAX ->
                 respond.accept(QueueAdminResult.refused(
                         ErrorCode.INVALID_REQUEST,
-                        "one command redrives " + QueueAdminCommand.Redrive.OFFSETS_MAX + " records at most"));
-            case QueueAdminCommand.Reset reset ->
+                        "one command redrives " + QueuePartitionAdminOperation.Redrive.OFFSETS_MAX
+                                + " records at most"));
+            case QueuePartitionAdminOperation.Reset reset ->
                 queue.find(partition, this::refused).ifPresent(term -> reset(term, reset.offset()));
-            case QueueAdminCommand.Delete delete ->
+            case QueuePartitionAdminOperation.Delete delete ->
                 queue.find(partition, this::refused)
-                        .ifPresent(term -> replace(term, ByteString.EMPTY, QueueStatus.NOT_STARTED));
-            case QueueAdminCommand.Start start ->
+                        .ifPresent(term -> replace(term, ByteString.EMPTY, QueuePartitionStatus.NOT_STARTED));
+            case QueuePartitionAdminOperation.Start start ->
                 queue.find(partition, this::refused).ifPresent(term -> start(term, start));
             default -> queue.withState(partition, false, (loaded, time) -> run(command, loaded, time), this::refused);
         }
     }
 
     /** A topic that was restored under another name has state already, but the queue does not list it yet. */
-    private void start(QueuePartitionLeadership term, QueueAdminCommand.Start start) {
+    private void start(QueuePartitionLeadership term, QueuePartitionAdminOperation.Start start) {
         queue.withState(
                 partition,
                 true,
@@ -99,7 +101,7 @@ final class QueueAdminCommandHandler {
                                 QueueAdminResult.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
     }
 
-    private void run(QueueAdminCommand command, QueuePartitionRuntime loaded, QueueClockReading time) {
+    private void run(QueuePartitionAdminOperation command, QueuePartitionRuntime loaded, QueueClockReading time) {
         QueueAdminResult report = loaded.core.run(command, loaded.blockedReason(time), time);
         if (report.changedCount() == 0) {
             respond.accept(report);
@@ -117,13 +119,13 @@ final class QueueAdminCommandHandler {
     }
 
     private void reset(QueuePartitionLeadership term, long askedOffset) {
-        ReplicaReadView view = term.partition.view();
+        ReplicaReadBounds view = term.partition.view();
         long offset = Math.max(askedOffset, view.logStartOffset());
         long endOffset = Math.max(offset, view.highWatermark());
         int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
         ByteString state = ByteString.copyFrom(
                 QueueStateHeader.at(offset, epoch, queue.policy().rules()).encode());
-        QueueStatus status = new QueueStatus(
+        QueuePartitionStatus status = new QueuePartitionStatus(
                 offset,
                 endOffset,
                 term.partition.gaps().countBetween(offset, endOffset),
@@ -140,7 +142,7 @@ final class QueueAdminCommandHandler {
         enrol(term, () -> replace(term, state, status));
     }
 
-    private void replace(QueuePartitionLeadership term, ByteString state, QueueStatus status) {
+    private void replace(QueuePartitionLeadership term, ByteString state, QueuePartitionStatus status) {
         QueueReset.Builder reset = QueueReset.newBuilder()
                 .setLeaderEpoch(term.epoch)
                 .setMetadataIndex(term.image().index())

@@ -1,6 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.InternalTopic;
@@ -85,7 +85,8 @@ record QueueDeletion(QueueContext context, String queue) {
         AskAboutQueueRequest.Builder request = QueuePeerMessageCodec.requestFor(queue, partition);
         return context.image().get().partition(partition).isPresent()
                 ? context.peers()
-                        .sendToLeader(request.setCommand(QueuePeerMessageCodec.message(new QueueAdminCommand.Delete()))
+                        .sendToLeader(request.setCommand(
+                                        QueuePeerMessageCodec.message(new QueuePartitionAdminOperation.Delete()))
                                 .build())
                 : context.peers()
                         .sendToStoreWithRetries(

@@ -2,14 +2,14 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.model.TopicPartition;
 import java.util.List;
 
 /** Formats the metrics of the queue (share group) partitions that this broker leads. */
 public final class QueueMetrics {
     /** One partition of a queue. */
-    public record Sample(String queue, TopicPartition partition, QueueStatus status) {}
+    public record Sample(String queue, TopicPartition partition, QueuePartitionStatus status) {}
 
     private QueueMetrics() {}
 
@@ -23,7 +23,7 @@ public final class QueueMetrics {
             String queue = sample.queue();
             String topic = sample.partition().topic();
             String partition = Integer.toString(sample.partition().partition());
-            QueueStatus status = sample.status();
+            QueuePartitionStatus status = sample.status();
             records.add(status.ready(), queue, topic, partition, "ready");
             records.add(status.leased(), queue, topic, partition, "leased");
             records.add(status.waiting(), queue, topic, partition, "waiting");

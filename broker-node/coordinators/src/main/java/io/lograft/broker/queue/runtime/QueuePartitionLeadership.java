@@ -2,10 +2,10 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -48,7 +48,7 @@ final class QueuePartitionLeadership {
 
     final QueueContext context;
     final String queue;
-    final PartitionRuntime partition;
+    final ReplicaRuntime partition;
     final int epoch;
     final EventLoop loop;
 
@@ -72,7 +72,7 @@ final class QueuePartitionLeadership {
     private OptionalLong futureStart = OptionalLong.empty();
 
     /** {@code wake} must take calls from any thread. */
-    QueuePartitionLeadership(QueueContext context, String queue, PartitionRuntime partition, int epoch, Runnable wake) {
+    QueuePartitionLeadership(QueueContext context, String queue, ReplicaRuntime partition, int epoch, Runnable wake) {
         this.context = context;
         this.queue = queue;
         this.partition = partition;
@@ -156,7 +156,7 @@ final class QueuePartitionLeadership {
     }
 
     /** All records that a first worker would get count as ready. */
-    Optional<QueueStatus> statusBeforeStart(QueueClockReading time) {
+    Optional<QueuePartitionStatus> statusBeforeStart(QueueClockReading time) {
         if (futureStart.isEmpty()) {
             return Optional.empty();
         }
@@ -167,8 +167,8 @@ final class QueuePartitionLeadership {
         long sinceMs = log.timestampAt(start);
         log.close();
         long ageMs = sinceMs < 0 ? 0 : Math.max(0, time.wallMs() - sinceMs);
-        return Optional.of(
-                new QueueStatus(-1, end, log.gaps().countBetween(start, end), 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0));
+        return Optional.of(new QueuePartitionStatus(
+                -1, end, log.gaps().countBetween(start, end), 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0));
     }
 
     void failed(ErrorCode code, String message) {
@@ -210,7 +210,7 @@ final class QueuePartitionLeadership {
 
     /** Returns true if this broker still hosts the replica, and leads the partition in the same leader epoch. */
     private boolean isStillLeader() {
-        ReplicaReadView view = partition.view();
+        ReplicaReadBounds view = partition.view();
         return view.isLeader()
                 && view.leaderEpoch() == epoch
                 && context.local().intakes().partitions().find(partition.id()).orElse(null) == partition;
@@ -267,8 +267,8 @@ final class QueuePartitionLeadership {
                         .build());
     }
 
-    <T> void when(CompletableFuture<T> answer, Consumer<T> step) {
-        var unused = answer.thenAccept(value -> loop.execute(() -> unlessOver(() -> step.accept(value))));
+    <T> void when(CompletableFuture<T> response, Consumer<T> step) {
+        var unused = response.thenAccept(value -> loop.execute(() -> unlessOver(() -> step.accept(value))));
     }
 
     void after(long delayMs, Runnable step) {

@@ -13,7 +13,7 @@ import io.lograft.broker.queue.RedriveCounts;
 import io.lograft.broker.queue.SelectedDeadLetters;
 import io.lograft.broker.queue.partition.QueuePartition;
 import io.lograft.broker.queue.store.DeadLetterPositionCodec;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -39,7 +39,7 @@ final class QueuePartitionRuntime {
 
     final QueuePartition core;
     final QueueStateWriter writer;
-    private final PartitionRuntime partition;
+    private final ReplicaRuntime partition;
     private final EventLoop loop;
     private final QueueMemoryBudget memory;
     private final CachingQueueLog log;

@@ -68,7 +68,8 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
         } else if (request.hasReadLetters()) {
             return new RedriveDeadLetterReader(context, context.loopOf(request.getQueue()), request).begin();
         } else if (request.hasOfferLetters()) {
-            QueueScheduler.execute(context, request.getQueue(), new RedriveOfferHandler(request, response)::run);
+            QueueScheduler.execute(
+                    context, request.getQueue(), new RedriveReopenRequestHandler(request, response)::run);
         } else if (request.hasCheckName()) {
             return queueNames
                     .check()

@@ -1,10 +1,10 @@
 package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.queue.BlockingQueueRecord;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.store.QueueStateRequestRouter;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -49,45 +49,45 @@ final class QueuePeerMessageCodec {
         return QueueStateRequestRouter.KIND.refusal(code, message);
     }
 
-    static QueuePeerCommand message(QueueAdminCommand command) {
+    static QueuePeerCommand message(QueuePartitionAdminOperation command) {
         QueuePeerCommand.Builder message = QueuePeerCommand.newBuilder();
         Consumer<ByteBuffer> setKey = key -> message.setKey(ByteString.copyFrom(key.duplicate()));
         QueuePeerCommand.Kind kind = switch (command) {
-            case QueueAdminCommand.Describe describe -> QueuePeerCommand.Kind.KIND_DESCRIBE;
-            case QueueAdminCommand.Explain explain -> {
+            case QueuePartitionAdminOperation.Describe describe -> QueuePeerCommand.Kind.KIND_DESCRIBE;
+            case QueuePartitionAdminOperation.Explain explain -> {
                 explain.key().ifPresent(setKey);
                 yield QueuePeerCommand.Kind.KIND_EXPLAIN;
             }
-            case QueueAdminCommand.Retry retry -> {
+            case QueuePartitionAdminOperation.Retry retry -> {
                 retry.key().ifPresent(setKey);
                 yield QueuePeerCommand.Kind.KIND_RETRY;
             }
-            case QueueAdminCommand.Redrive redrive -> {
+            case QueuePartitionAdminOperation.Redrive redrive -> {
                 message.addAllRedrivenOffsets(redrive.offsets());
                 yield QueuePeerCommand.Kind.KIND_REDRIVE;
             }
-            case QueueAdminCommand.Start start -> QueuePeerCommand.Kind.KIND_START;
-            case QueueAdminCommand.Reset reset -> {
+            case QueuePartitionAdminOperation.Start start -> QueuePeerCommand.Kind.KIND_START;
+            case QueuePartitionAdminOperation.Reset reset -> {
                 message.setResetOffset(reset.offset());
                 yield QueuePeerCommand.Kind.KIND_RESET;
             }
-            case QueueAdminCommand.Delete delete -> QueuePeerCommand.Kind.KIND_DELETE;
+            case QueuePartitionAdminOperation.Delete delete -> QueuePeerCommand.Kind.KIND_DELETE;
         };
         return message.setKind(kind).build();
     }
 
     /** Decodes an admin command, or returns empty if this version does not know its kind. */
-    static Optional<QueueAdminCommand> command(QueuePeerCommand message) {
+    static Optional<QueuePartitionAdminOperation> command(QueuePeerCommand message) {
         Optional<ByteBuffer> key = key(message.hasKey(), message.getKey());
         return Optional.ofNullable(
                 switch (message.getKind()) {
-                    case KIND_DESCRIBE -> new QueueAdminCommand.Describe();
-                    case KIND_EXPLAIN -> new QueueAdminCommand.Explain(key);
-                    case KIND_RETRY -> new QueueAdminCommand.Retry(key);
-                    case KIND_REDRIVE -> new QueueAdminCommand.Redrive(message.getRedrivenOffsetsList());
-                    case KIND_START -> new QueueAdminCommand.Start();
-                    case KIND_RESET -> new QueueAdminCommand.Reset(message.getResetOffset());
-                    case KIND_DELETE -> new QueueAdminCommand.Delete();
+                    case KIND_DESCRIBE -> new QueuePartitionAdminOperation.Describe();
+                    case KIND_EXPLAIN -> new QueuePartitionAdminOperation.Explain(key);
+                    case KIND_RETRY -> new QueuePartitionAdminOperation.Retry(key);
+                    case KIND_REDRIVE -> new QueuePartitionAdminOperation.Redrive(message.getRedrivenOffsetsList());
+                    case KIND_START -> new QueuePartitionAdminOperation.Start();
+                    case KIND_RESET -> new QueuePartitionAdminOperation.Reset(message.getResetOffset());
+                    case KIND_DELETE -> new QueuePartitionAdminOperation.Delete();
                     case KIND_UNSPECIFIED, UNRECOGNIZED -> null;
                 });
     }
@@ -100,7 +100,7 @@ final class QueuePeerMessageCodec {
         if (report.error() != ErrorCode.NONE) {
             return refusal(report.error(), report.message());
         }
-        QueueStatus status = report.status();
+        QueuePartitionStatus status = report.status();
         return AskAboutQueueResponse.newBuilder()
                 .setStatus(QueuePeerStatus.newBuilder()
                         .setStartOffset(status.startOffset())
@@ -123,7 +123,7 @@ final class QueuePeerMessageCodec {
                 .build();
     }
 
-    private static QueuePeerHoldup message(BlockingQueueRecord blocking) {
+    private static QueuePeerHoldup message(QueueRecordDiagnosis blocking) {
         QueuePeerHoldup.Builder message = QueuePeerHoldup.newBuilder()
                 .setOffset(blocking.offset())
                 .setCause(blocking.cause().name())
@@ -146,7 +146,7 @@ final class QueuePeerMessageCodec {
         return new QueueAdminResult(
                 ErrorCode.NONE,
                 "",
-                new QueueStatus(
+                new QueuePartitionStatus(
                         status.getStartOffset(),
                         status.getEndOffset(),
                         status.getReady(),
@@ -166,11 +166,11 @@ final class QueuePeerMessageCodec {
                 response.getChangedCount());
     }
 
-    private static BlockingQueueRecord blockingRecord(QueuePeerHoldup message) {
-        return new BlockingQueueRecord(
+    private static QueueRecordDiagnosis blockingRecord(QueuePeerHoldup message) {
+        return new QueueRecordDiagnosis(
                 message.getOffset(),
                 key(message.hasKey(), message.getKey()),
-                BlockingQueueRecord.Cause.valueOf(message.getCause()),
+                QueueRecordDiagnosis.Cause.valueOf(message.getCause()),
                 message.getAttempts(),
                 message.getMember(),
                 message.getSinceMs(),

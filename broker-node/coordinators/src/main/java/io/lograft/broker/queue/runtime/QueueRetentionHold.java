@@ -1,8 +1,8 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.RetentionHold;
 import io.lograft.model.ErrorCode;
 import java.util.HashSet;
@@ -38,14 +38,14 @@ final class QueueRetentionHold implements RetentionHold {
     private record Release(int epoch, long offset) {}
 
     private final QueueContext context;
-    private final PartitionRuntime partition;
+    private final ReplicaRuntime partition;
     private final Supplier<List<String>> queues;
     private final EventLoop loop;
     private volatile Release release = new Release(-1, 0);
     private volatile long expiredBelow;
     private boolean isWaiting;
 
-    QueueRetentionHold(QueueContext context, PartitionRuntime partition, Supplier<List<String>> queues) {
+    QueueRetentionHold(QueueContext context, ReplicaRuntime partition, Supplier<List<String>> queues) {
         this.context = context;
         this.partition = partition;
         this.queues = queues;
@@ -57,7 +57,7 @@ final class QueueRetentionHold implements RetentionHold {
         if (queues.get().isEmpty()) {
             return Long.MAX_VALUE;
         }
-        ReplicaReadView view = partition.view();
+        ReplicaReadBounds view = partition.view();
         Release last = release;
         return Math.max(view.logStartOffset(), last.epoch() == view.leaderEpoch() ? last.offset() : 0);
     }
@@ -89,7 +89,7 @@ final class QueueRetentionHold implements RetentionHold {
         }
 
         void step() {
-            ReplicaReadView view = partition.view();
+            ReplicaReadBounds view = partition.view();
             if (!view.isLeader() || view.leaderEpoch() != epoch || expiredBelow < target) {
                 isWaiting = false;
                 return;

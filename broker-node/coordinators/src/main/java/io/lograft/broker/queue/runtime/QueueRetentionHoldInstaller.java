@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
  * Attaches a {@link QueueRetentionHold} to each local replica of a user topic, so that queues (share groups) can delay
  * the deletion of its records by retention. Thread-safe.
  */
-final class QueueRetentionHoldInstaller implements PartitionRegistry.Watcher {
+final class QueueRetentionHoldInstaller implements LocalReplicaRegistry.Watcher {
     private record Known(long metadataIndex, List<String> queues) {}
 
     private final QueueContext context;
@@ -20,14 +20,14 @@ final class QueueRetentionHoldInstaller implements PartitionRegistry.Watcher {
     }
 
     @Override
-    public void added(PartitionRuntime replica) {
+    public void added(ReplicaRuntime replica) {
         if (replica.internalTopic().isEmpty()) {
             replica.holdRetention(new QueueRetentionHold(context, replica, this::queues));
         }
     }
 
     @Override
-    public void removed(PartitionRuntime replica) {}
+    public void removed(ReplicaRuntime replica) {}
 
     private List<String> queues() {
         ClusterImage image = context.image().get();

@@ -2,10 +2,10 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.QueueStatus;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -87,19 +87,18 @@ final class QueueScheduler {
         if (known != null && !known.isOver()) {
             return Optional.of(known);
         }
-        PartitionRuntime replica =
-                context.local().intakes().partitions().find(id).orElse(null);
-        ReplicaReadView view = replica == null ? null : replica.view();
+        ReplicaRuntime replica = context.local().intakes().partitions().find(id).orElse(null);
+        ReplicaReadBounds view = replica == null ? null : replica.view();
         if (view == null || !view.isLeader()) {
             PartitionLeaderLookup.NotLeaderError notLeader =
                     context.local().intakes().leaderLookup().notLeaderError(id);
             refused.accept(new Failure(notLeader.code(), notLeader.message()));
             return Optional.empty();
         }
-        QueuePartitionLeadership made =
+        QueuePartitionLeadership created =
                 new QueuePartitionLeadership(context, name, replica, view.leaderEpoch(), this::wake);
-        partitions.put(id, made);
-        return Optional.of(made);
+        partitions.put(id, created);
+        return Optional.of(created);
     }
 
     /** Runs work on the partition's state once that is loaded. See {@link QueuePartitionLeadership#whenLoaded}. */
@@ -126,10 +125,10 @@ final class QueueScheduler {
     }
 
     /** Returns the status of a partition that was just found to have no state. */
-    QueueStatus statusBeforeStart(PartitionId id) {
+    QueuePartitionStatus statusBeforeStart(PartitionId id) {
         return Optional.ofNullable(partitions.get(id))
                 .flatMap(term -> term.statusBeforeStart(time()))
-                .orElse(QueueStatus.NOT_STARTED);
+                .orElse(QueuePartitionStatus.NOT_STARTED);
     }
 
     void release(QueueWorkerSession worker) {

@@ -33,7 +33,7 @@ final class QueueStateWriter {
     /** How long the scan's progress may stay unstored if nothing waits for it. */
     private static final long LAZY_MS = 1_000;
 
-    private record Waiting(long change, long deadlineMs, BiConsumer<ErrorCode, String> answer) {}
+    private record Waiting(long change, long deadlineMs, BiConsumer<ErrorCode, String> response) {}
 
     private final QueuePartitionLeadership term;
     private final QueuePartition core;
@@ -57,11 +57,11 @@ final class QueueStateWriter {
     }
 
     /** Calls back with NONE once the changes so far are persisted, or with the reason why that is unknown. */
-    void whenStored(BiConsumer<ErrorCode, String> answer) {
+    void whenStored(BiConsumer<ErrorCode, String> response) {
         if (core.isStored(core.awaitedChange())) {
-            answer.accept(ErrorCode.NONE, "");
+            response.accept(ErrorCode.NONE, "");
         } else {
-            waiting.add(new Waiting(core.awaitedChange(), term.loop.clock().nowMs() + RESPONSE_TIMEOUT_MS, answer));
+            waiting.add(new Waiting(core.awaitedChange(), term.loop.clock().nowMs() + RESPONSE_TIMEOUT_MS, response));
         }
     }
 
@@ -80,7 +80,7 @@ final class QueueStateWriter {
 
     void flush(long nowMs) {
         while (!waiting.isEmpty() && waiting.peek().deadlineMs() <= nowMs) {
-            waiting.poll().answer().accept(ErrorCode.REQUEST_TIMED_OUT, blockedReason(nowMs));
+            waiting.poll().response().accept(ErrorCode.REQUEST_TIMED_OUT, blockedReason(nowMs));
         }
         boolean isLazyDue = core.hasChanges() && nowMs - begunAtMs >= LAZY_MS;
         if (!isWriting && (core.isWriteUrgent() || isProofWanted || isLazyDue)) {
@@ -105,9 +105,9 @@ final class QueueStateWriter {
     }
 
     private void send(QueueStateWrite write, AskAboutQueueRequest message) {
-        term.when(term.context.peers().sendToStore(message), answer -> {
-            failure = answer.getFailure().getMessage();
-            switch (QueuePeerMessageCodec.error(answer)) {
+        term.when(term.context.peers().sendToStore(message), response -> {
+            failure = response.getFailure().getMessage();
+            switch (QueuePeerMessageCodec.error(response)) {
                 case NONE -> stored(write);
                 case FENCED_LEADER_EPOCH -> term.end(ErrorCode.NOT_LEADER, failure);
                 default -> term.after(RETRY_BACKOFF_MS, () -> send(write, message));
@@ -121,7 +121,7 @@ final class QueueStateWriter {
         provenUntilMs = begunAtMs + LEADERSHIP_PROOF_MS;
         core.stored(write);
         while (!waiting.isEmpty() && core.isStored(waiting.peek().change())) {
-            waiting.poll().answer().accept(ErrorCode.NONE, "");
+            waiting.poll().response().accept(ErrorCode.NONE, "");
         }
         progressed.run();
     }
@@ -142,7 +142,7 @@ final class QueueStateWriter {
 
     void abandon(ErrorCode code, String message) {
         while (!waiting.isEmpty()) {
-            waiting.poll().answer().accept(code, message);
+            waiting.poll().response().accept(code, message);
         }
     }
 }

@@ -8,7 +8,7 @@ import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
-import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A queue worker's session on this broker. It passes the worker's calls to the queue's loop. Thread-safe. */
-final class QueueWorkerSession extends QueueLeaseHolder implements QueueWorker {
+final class QueueWorkerSession extends QueueLeaseHolder implements BrokerQueueWorkerSession {
     private final QueueContext context;
     private final String queueName;
     private final Listener listener;

@@ -3,13 +3,13 @@ package io.lograft.broker.queue.runtime;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.DeadLetterHeaders;
 import io.lograft.broker.queue.DeadLetterPosition;
-import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.store.DeadLetterPositionCodec;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 final class RedriveDeadLetterReader {
     private static final int READ_BYTES = 1 << 20;
     private static final long TIMEOUT_MS = 5_000;
-    private static final ReadBuffers BUFFERS = ReadBuffers.unpooled();
+    private static final FetchBufferPool BUFFERS = FetchBufferPool.unpooled();
 
     private final QueueContext context;
     private final EventLoop loop;
@@ -48,7 +48,7 @@ final class RedriveDeadLetterReader {
     /** The log end that the leader reported. Later queries require the same leader epoch. */
     private OffsetLookupResult.Found latest;
 
-    private ReadCursor cursor;
+    private PartitionFetchCursor cursor;
     private long startOffset;
 
     RedriveDeadLetterReader(QueueContext context, EventLoop loop, AskAboutQueueRequest request) {
@@ -162,7 +162,7 @@ final class RedriveDeadLetterReader {
             for (RecordCursor records = batch.records(); records.advance(); ) {
                 DecodedRecord record = records.record();
                 if (record.offset() >= found.getEndOffset()
-                        || found.getLettersCount() == QueueAdminCommand.Redrive.OFFSETS_MAX) {
+                        || found.getLettersCount() == QueuePartitionAdminOperation.Redrive.OFFSETS_MAX) {
                     return record.offset();
                 }
                 if (record.offset() >= startOffset) {

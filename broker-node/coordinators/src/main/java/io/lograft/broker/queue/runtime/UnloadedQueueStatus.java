@@ -1,9 +1,9 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.queue.QueueClockReading;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.partition.QueuePartition;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 
 /**
  * Extrapolates the metrics of an idle queue partition whose state was unloaded from memory. Such a partition has no
@@ -12,9 +12,9 @@ import io.lograft.broker.replica.runtime.ReplicaReadView;
  * @param highWatermark the log's high watermark when the state was unloaded
  * @param nextDueInMs the time from the unloading until the next record is due; Long.MAX_VALUE for never
  */
-record UnloadedQueueStatus(QueueStatus last, long atMs, long highWatermark, long nextDueInMs) {
+record UnloadedQueueStatus(QueuePartitionStatus last, long atMs, long highWatermark, long nextDueInMs) {
 
-    static UnloadedQueueStatus of(QueuePartition core, ReplicaReadView view, QueueClockReading time) {
+    static UnloadedQueueStatus of(QueuePartition core, ReplicaReadBounds view, QueueClockReading time) {
         return new UnloadedQueueStatus(
                 core.status("", time), time.nowMs(), view.highWatermark(), core.nextEventInMs(time));
     }
@@ -23,15 +23,15 @@ record UnloadedQueueStatus(QueueStatus last, long atMs, long highWatermark, long
      * Returns true if the queue's state must be loaded to know the age of the oldest waiting record. That is so if that
      * record has been deleted, or if no record was waiting and one may be now.
      */
-    boolean isOutdated(ReplicaReadView view, QueueClockReading time) {
+    boolean isOutdated(ReplicaReadBounds view, QueueClockReading time) {
         boolean mayWait = view.highWatermark() > highWatermark || time.nowMs() - atMs >= nextDueInMs;
         return view.logStartOffset() > last.startOffset() || (last.oldestAgeMs() == 0 && mayWait);
     }
 
     /** New records count as ready. */
-    QueueStatus status(ReplicaReadView view, QueueClockReading time) {
+    QueuePartitionStatus status(ReplicaReadBounds view, QueueClockReading time) {
         long added = Math.max(0, view.highWatermark() - highWatermark);
-        return new QueueStatus(
+        return new QueuePartitionStatus(
                 last.startOffset(),
                 last.endOffset() + added,
                 last.ready() + added,

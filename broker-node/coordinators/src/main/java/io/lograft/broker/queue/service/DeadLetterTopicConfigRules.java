@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.service;
 
-import io.lograft.metadata.setting.RecordSettingTable;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +20,9 @@ public final class DeadLetterTopicConfigRules {
     private static final String RETENTION_MS = RetentionSettingTable.RETENTION_MS.topicKey();
     private static final String RETENTION_BYTES = RetentionSettingTable.RETENTION_BYTES.topicKey();
     private static final String CLEANUP = RetentionSettingTable.CLEANUP_POLICY.topicKey();
-    private static final String REMOTE = RemoteSettingTable.REMOTE_STORAGE.topicKey();
-    private static final String UPLOAD_INTERVAL = RemoteSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey();
-    private static final String SIZE = RecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
+    private static final String REMOTE = RemoteStorageSettingTable.REMOTE_STORAGE.topicKey();
+    private static final String UPLOAD_INTERVAL = RemoteStorageSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey();
+    private static final String SIZE = ProducedRecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
 
     private DeadLetterTopicConfigRules() {}
 
@@ -46,8 +46,8 @@ public final class DeadLetterTopicConfigRules {
      */
     static SortedMap<String, String> changes(Map<String, String> letters, List<Map<String, String>> sources) {
         SortedMap<String, String> changes = requiredChanges(letters, sources);
-        if (number(letters, SIZE) < RecordSettingTable.BATCH_BYTES_LIMIT) {
-            changes.put(SIZE, Integer.toString(RecordSettingTable.BATCH_BYTES_LIMIT));
+        if (number(letters, SIZE) < ProducedRecordSettingTable.BATCH_BYTES_LIMIT) {
+            changes.put(SIZE, Integer.toString(ProducedRecordSettingTable.BATCH_BYTES_LIMIT));
         }
         // One partition takes the letters of many, so no limit by size is known to be enough.
         if (number(letters, RETENTION_BYTES) != Long.MAX_VALUE) {
@@ -78,7 +78,7 @@ public final class DeadLetterTopicConfigRules {
             }
         }
         if (sources.stream().anyMatch(source -> number(source, SIZE) > number(letters, SIZE))) {
-            needed.put(SIZE, Integer.toString(RecordSettingTable.BATCH_BYTES_LIMIT));
+            needed.put(SIZE, Integer.toString(ProducedRecordSettingTable.BATCH_BYTES_LIMIT));
         }
         if (!isUploaded(letters) && sources.stream().anyMatch(DeadLetterTopicConfigRules::isUploaded)) {
             needed.put(REMOTE, "true");

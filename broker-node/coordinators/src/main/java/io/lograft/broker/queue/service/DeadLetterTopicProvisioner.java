@@ -1,6 +1,6 @@
 package io.lograft.broker.queue.service;
 
-import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.SettingsOwner;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** Creates dead-letter topics, and adjusts their settings to match their queues' source topics. Thread-safe. */
 public record DeadLetterTopicProvisioner(
-        Supplier<ClusterImage> image, SettingSources settings, TopicAdminService topics) {
+        Supplier<ClusterImage> image, EffectiveSettingResolver settings, TopicAdminService topics) {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterTopicProvisioner.class);
 
     /** The queue's dead-letter topic; empty text if it has none. */
@@ -38,7 +38,7 @@ public record DeadLetterTopicProvisioner(
         TopicImage topic = now.topic(name).orElse(null);
         if (topic == null) {
             Map<String, String> own = DeadLetterTopicConfigRules.changes(
-                    SettingSources.values(settings.newTopicLayers(now, Map.of())), settingsOf(now, sources));
+                    EffectiveSettingResolver.values(settings.newTopicLayers(now, Map.of())), settingsOf(now, sources));
             own.put(QueueSettingTable.TAKES_DEAD_LETTERS.topicKey(), "true");
             return topics.create(name, 1, 0, own, isValidateOnly)
                     .thenApply(
@@ -91,7 +91,7 @@ public record DeadLetterTopicProvisioner(
         ClusterImage now = image.get();
         Map<String, String> changes = topic.name().equals(DeadLetterTopicConfigRules.dedicatedTopic(queue))
                 ? DeadLetterTopicConfigRules.changes(
-                        SettingSources.values(settings.topicLayers(now, topic)), settingsOf(now, sources))
+                        EffectiveSettingResolver.values(settings.topicLayers(now, topic)), settingsOf(now, sources))
                 : Map.of();
         return changes.isEmpty()
                 ? CompletableFuture.completedFuture(MetadataCommandReply.OK)
@@ -105,14 +105,14 @@ public record DeadLetterTopicProvisioner(
         ClusterImage now = image.get();
         return now.topic(nameOf(queue))
                 .<Map<String, String>>map(topic -> DeadLetterTopicConfigRules.requiredChanges(
-                        SettingSources.values(settings.topicLayers(now, topic)), settingsOf(now, sources)))
+                        EffectiveSettingResolver.values(settings.topicLayers(now, topic)), settingsOf(now, sources)))
                 .orElse(Map.of());
     }
 
     private List<Map<String, String>> settingsOf(ClusterImage now, Collection<String> names) {
         return names.stream()
                 .flatMap(name -> now.topic(name).stream())
-                .map(topic -> SettingSources.values(settings.topicLayers(now, topic)))
+                .map(topic -> EffectiveSettingResolver.values(settings.topicLayers(now, topic)))
                 .toList();
     }
 }

@@ -1,8 +1,8 @@
 package io.lograft.broker.queue.service;
 
 import io.lograft.broker.queue.DeadLetterPosition;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.metadata.setting.Setting;
@@ -26,10 +26,12 @@ public interface QueueOperations {
      * Opens a session, which must be closed. A partition starts by {@code share.auto.offset.reset} when first used, if
      * {@link QueueExistenceChecker} confirms that the queue exists.
      */
-    QueueWorker open(String queue, String member, QueueWorkerKind kind, QueueWorker.Listener listener);
+    BrokerQueueWorkerSession open(
+            String queue, String member, QueueWorkerKind kind, BrokerQueueWorkerSession.Listener listener);
 
     /** Takes the command to the partition's leader, on whichever broker that is. Makes one attempt. */
-    CompletableFuture<QueueAdminResult> command(String queue, PartitionId partition, QueueAdminCommand command);
+    CompletableFuture<QueueAdminResult> command(
+            String queue, PartitionId partition, QueuePartitionAdminOperation command);
 
     /** Returns the topics for which the queue has state. */
     CompletableFuture<QueueTopics> topics(String queue);

@@ -1,10 +1,10 @@
 package io.lograft.broker.queue.service;
 
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.ChangeShareGroup.Step;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -47,7 +47,7 @@ public record ShareGroupService(GroupCoordinatorService groups, QueueOperations 
      * from Kafka's members.
      */
     public CompletableFuture<GroupReply> heartbeat(
-            String queue, MemberIdentity member, int epoch, Optional<List<String>> topics, QueueWorkerKind kind) {
+            String queue, GroupMemberIdentity member, int epoch, Optional<List<String>> topics, QueueWorkerKind kind) {
         GroupRequest.ShareLimits limits = new GroupRequest.ShareLimits(
                 queues.setting(queue, QueueSettingTable.SHARE_SESSION),
                 queues.setting(queue, QueueSettingTable.SHARE_HEARTBEAT),

@@ -351,11 +351,11 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     private AskAboutQueueResponse changePositions(
-            String queue, QueuePositionsChange asked, CoordinatorCallContext<AskAboutQueueResponse> turn) {
-        if (asked.getRemoveAll()) {
+            String queue, QueuePositionsChange requested, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+        if (requested.getRemoveAll()) {
             positionsOf(queue).keySet().forEach(key -> turn.append(List.of(change(key, ByteString.EMPTY))));
         }
-        for (QueueLetterPosition position : asked.getAdvanceList()) {
+        for (QueueLetterPosition position : requested.getAdvanceList()) {
             QueueLogKey key = QueueLogKey.newBuilder()
                     .setQueue(queue)
                     .setLettersTopicId(position.getTopicId())

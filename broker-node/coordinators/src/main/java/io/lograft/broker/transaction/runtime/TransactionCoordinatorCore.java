@@ -12,8 +12,8 @@ import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.transaction.TransactionEffect;
 import io.lograft.broker.transaction.TransactionEndReason;
 import io.lograft.broker.transaction.TransactionListFilter;
-import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionShard;
+import io.lograft.broker.transaction.TransactionStateRecord;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import java.io.IOException;
@@ -118,7 +118,7 @@ public final class TransactionCoordinatorCore implements CoordinatorCore<Transac
         call.accept(new TransactionShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);
         for (TransactionEffect effect : effects) {
             switch (effect) {
-                case TransactionEffect.Append(TransactionRecord record) ->
+                case TransactionEffect.Append(TransactionStateRecord record) ->
                     turn.append(List.of(new CoordinatorRecord(
                             TransactionRecordCodec.key(record), TransactionRecordCodec.value(record))));
                 case TransactionEffect.Reply reply -> turn.reply(reply.requestId(), reply.reply());

@@ -5,15 +5,15 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.broker.participant.TransactionalIdOverview;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.TransactionCoordinatorPort;
 import io.lograft.broker.transaction.TopicIncarnationLookup;
 import io.lograft.broker.transaction.TransactionEndReason;
@@ -69,7 +69,7 @@ public final class TransactionCoordinatorRuntime {
      * @param isClockSound false while the wall clock is unreliable, so that nothing may expire
      */
     public record Local(
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             TransactionCoordinatorPort port,
             GroupCoordinatorRuntime groups,
             EventLoopGroup loops,
@@ -80,20 +80,20 @@ public final class TransactionCoordinatorRuntime {
      * replica.
      */
     public static TransactionCoordinatorRuntime attach(Cluster cluster, Local local, TransactionSettings settings) {
-        TransactionCoordinatorRuntime made = new TransactionCoordinatorRuntime(cluster, local, settings);
-        local.partitions().watch(made.runtime);
-        local.port().connect(made::sendToCoordinator);
-        local.groups().resolveWith(made::resolvePending);
-        return made;
+        TransactionCoordinatorRuntime created = new TransactionCoordinatorRuntime(cluster, local, settings);
+        local.partitions().watch(created.runtime);
+        local.port().connect(created::sendToCoordinator);
+        local.groups().resolveWith(created::resolvePending);
+        return created;
     }
 
     private TransactionCoordinatorRuntime(Cluster cluster, Local local, TransactionSettings settings) {
         this.cluster = cluster;
         EventLoop loop = local.loops().loopFor(0);
-        TransactionPeerRequestHandler answers =
+        TransactionPeerRequestHandler responses =
                 new TransactionPeerRequestHandler(this::handle, local.partitions(), local.groups());
-        peers = new TransactionPeerClient(cluster.self(), loop, cluster.peers(), answers);
-        peerService = new TransactionPeerApi(answers, loop, cluster.image());
+        peers = new TransactionPeerClient(cluster.self(), loop, cluster.peers(), responses);
+        peerService = new TransactionPeerApi(responses, loop, cluster.image());
         TransactionMarkerSender markers = new TransactionMarkerSender(peers, loop, cluster);
         runtime = new CoordinatorRuntime<>(
                 TransactionCoordinatorCore.KIND,
@@ -168,8 +168,9 @@ public final class TransactionCoordinatorRuntime {
     }
 
     /** The group asks again later if this gives no outcome. */
-    private void resolvePending(String groupId, GroupTransaction pending, Consumer<Boolean> ended) {
-        ProducerEpoch producer = new ProducerEpoch(pending.producerId(), (short) pending.producerEpoch());
+    private void resolvePending(String groupId, OffsetCommitTransactionId pending, Consumer<Boolean> ended) {
+        TransactionalProducerIdAndEpoch producer =
+                new TransactionalProducerIdAndEpoch(pending.producerId(), (short) pending.producerEpoch());
         var unused = sendToCoordinator(new TransactionRequest.Resolve(
                         producer, new TransactionParticipant.Group(groupId), pending.number() - 1, false))
                 .thenAccept(reply -> {

@@ -50,13 +50,13 @@ final class TransactionLister {
             isFirst = own.isEmpty();
             own.addLast(listing);
         }
-        CompletableFuture<List<TransactionalIdOverview>> answer =
+        CompletableFuture<List<TransactionalIdOverview>> response =
                 listing.done.whenComplete((found, failure) -> nextOf(user).ifPresent(next -> next.stepInTurn("")));
         if (isFirst) {
             listing.stepInTurn("");
         }
         // A caller that cancels its future must not keep the user's next scan from starting.
-        return answer.copy();
+        return response.copy();
     }
 
     private synchronized Optional<Listing> nextOf(String user) {

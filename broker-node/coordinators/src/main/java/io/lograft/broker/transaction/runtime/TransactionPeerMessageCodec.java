@@ -79,29 +79,29 @@ final class TransactionPeerMessageCodec {
     }
 
     static PeerAnswer encodeResponse(int index, TransactionReply reply) {
-        PeerAnswer.Builder answer = PeerAnswer.newBuilder().setIndex(index);
+        PeerAnswer.Builder response = PeerAnswer.newBuilder().setIndex(index);
         switch (reply) {
-            case TransactionReply.Admitted admitted -> answer.setAdmittedNumber(admitted.number());
-            case TransactionReply.Held held -> answer.setHeldBy(held.transactionalId());
+            case TransactionReply.Admitted admitted -> response.setAdmittedNumber(admitted.number());
+            case TransactionReply.Held held -> response.setHeldBy(held.transactionalId());
             case TransactionReply.Orphaned orphaned ->
-                answer.setOrphaned(TransactionRecordCodec.value(orphaned.decision()));
-            case TransactionReply.Written written -> answer.setIsWritten(true);
+                response.setOrphaned(TransactionRecordCodec.value(orphaned.decision()));
+            case TransactionReply.Written written -> response.setIsWritten(true);
             case TransactionReply.Refused refused ->
-                answer.setFailure(Failure.newBuilder()
+                response.setFailure(Failure.newBuilder()
                         .setCode(ErrorCodes.toProto(refused.code()))
                         .setMessage(refused.message()));
             default -> throw new IllegalArgumentException("no question of a peer is answered with " + reply);
         }
-        return answer.build();
+        return response.build();
     }
 
-    static TransactionReply decodeResponse(PeerAnswer answer) {
-        return switch (answer.getKindCase()) {
-            case ADMITTED_NUMBER -> new TransactionReply.Admitted(answer.getAdmittedNumber());
-            case HELD_BY -> new TransactionReply.Held(answer.getHeldBy());
-            case ORPHANED -> new TransactionReply.Orphaned(TransactionRecordCodec.decision(answer.getOrphaned()));
+    static TransactionReply decodeResponse(PeerAnswer response) {
+        return switch (response.getKindCase()) {
+            case ADMITTED_NUMBER -> new TransactionReply.Admitted(response.getAdmittedNumber());
+            case HELD_BY -> new TransactionReply.Held(response.getHeldBy());
+            case ORPHANED -> new TransactionReply.Orphaned(TransactionRecordCodec.decision(response.getOrphaned()));
             case IS_WRITTEN -> new TransactionReply.Written();
-            case FAILURE -> new TransactionReply.Refused(ErrorCodes.read(answer.getFailure()));
+            case FAILURE -> new TransactionReply.Refused(ErrorCodes.read(response.getFailure()));
             case KIND_NOT_SET ->
                 new TransactionReply.Refused(ErrorCode.UNAVAILABLE, "a newer broker gave an answer of an unknown kind");
         };

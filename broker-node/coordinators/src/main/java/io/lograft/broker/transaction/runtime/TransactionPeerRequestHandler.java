@@ -2,15 +2,15 @@ package io.lograft.broker.transaction.runtime;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
-import io.lograft.broker.participant.TransactionalWrite;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.participant.TransactionalBatchInfo;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -28,14 +28,14 @@ import java.util.function.Function;
 /** Dispatches inter-broker transaction requests to this broker's coordinators, partitions and groups. Thread-safe. */
 final class TransactionPeerRequestHandler {
     private final Function<TransactionRequest, CompletableFuture<TransactionReply>> coordinators;
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final GroupCoordinatorRuntime groups;
 
-    private record Adder(String transactionalId, ProducerEpoch producer) {}
+    private record Adder(String transactionalId, TransactionalProducerIdAndEpoch producer) {}
 
     TransactionPeerRequestHandler(
             Function<TransactionRequest, CompletableFuture<TransactionReply>> coordinators,
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             GroupCoordinatorRuntime groups) {
         this.coordinators = coordinators;
         this.partitions = partitions;
@@ -92,13 +92,13 @@ final class TransactionPeerRequestHandler {
             case TransactionParticipant.Partition(PartitionId id) ->
                 partitions
                         .findHosted(id)
-                        .map(partition -> partition.writeMarker(new TransactionalWrite.Marker(decision), decision))
+                        .map(partition -> partition.writeMarker(new TransactionalBatchInfo.Marker(decision), decision))
                         .orElseGet(() -> refusal(ErrorCode.NOT_LEADER, "this broker has no replica of " + id));
             case TransactionParticipant.Group(String groupId) -> {
-                ProducerEpoch producer = decision.producer();
+                TransactionalProducerIdAndEpoch producer = decision.producer();
                 GroupRequest.EndTransaction end = new GroupRequest.EndTransaction(
                         groupId,
-                        new GroupTransaction(producer.producerId(), producer.epoch(), decision.number()),
+                        new OffsetCommitTransactionId(producer.producerId(), producer.epoch(), decision.number()),
                         decision.outcome() == Outcome.COMMIT,
                         outputs);
                 yield groups.handle(end, new CompletableFuture<>())

@@ -2,10 +2,10 @@ package io.lograft.broker.transaction.runtime;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
-import io.lograft.broker.transaction.TransactionRecord;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
+import io.lograft.broker.transaction.TransactionStateRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -28,14 +28,14 @@ import java.util.TreeMap;
 public final class TransactionRecordCodec {
     private TransactionRecordCodec() {}
 
-    static ByteString key(TransactionRecord record) {
+    static ByteString key(TransactionStateRecord record) {
         return TransactionLogKey.newBuilder()
                 .setTransactionalId(record.transactionalId())
                 .build()
                 .toByteString();
     }
 
-    static Optional<ByteString> value(TransactionRecord record) {
+    static Optional<ByteString> value(TransactionStateRecord record) {
         return record.image().map(image -> value(image).toByteString());
     }
 
@@ -62,7 +62,7 @@ public final class TransactionRecordCodec {
         return value.build();
     }
 
-    static ProducerEpochValue value(ProducerEpoch producer) {
+    static ProducerEpochValue value(TransactionalProducerIdAndEpoch producer) {
         return ProducerEpochValue.newBuilder()
                 .setProducerId(producer.producerId())
                 .setEpoch(producer.epoch())
@@ -106,13 +106,13 @@ public final class TransactionRecordCodec {
      *
      * @throws InvalidProtocolBufferException if no version wrote such bytes
      */
-    public static Optional<TransactionRecord> decode(ByteString keyBytes, Optional<ByteString> value)
+    public static Optional<TransactionStateRecord> decode(ByteString keyBytes, Optional<ByteString> value)
             throws InvalidProtocolBufferException {
         TransactionLogKey key = TransactionLogKey.parseFrom(keyBytes);
         if (!key.hasTransactionalId()) {
             return Optional.empty();
         }
-        return Optional.of(new TransactionRecord(
+        return Optional.of(new TransactionStateRecord(
                 key.getTransactionalId(),
                 value.isEmpty() ? Optional.empty() : Optional.of(image(TransactionalIdValue.parseFrom(value.get())))));
     }
@@ -146,8 +146,8 @@ public final class TransactionRecordCodec {
         return epochs;
     }
 
-    static ProducerEpoch producer(ProducerEpochValue value) {
-        return new ProducerEpoch(value.getProducerId(), (short) value.getEpoch());
+    static TransactionalProducerIdAndEpoch producer(ProducerEpochValue value) {
+        return new TransactionalProducerIdAndEpoch(value.getProducerId(), (short) value.getEpoch());
     }
 
     static TransactionDecision decision(DecisionValue value) {

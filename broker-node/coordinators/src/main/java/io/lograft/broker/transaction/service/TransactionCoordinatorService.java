@@ -4,21 +4,21 @@ import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.log.state.ProducerStatus;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionReply.Refused;
 import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
-import io.lograft.broker.participant.TransactionalWrite;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.ProducerIdAllocator;
 import io.lograft.broker.transaction.TransactionListFilter;
 import io.lograft.broker.transaction.runtime.TransactionCoordinatorRuntime;
@@ -44,14 +44,14 @@ import java.util.function.Supplier;
 public final class TransactionCoordinatorService {
     private final TransactionCoordinatorRuntime coordinators;
     private final GroupCoordinatorRuntime groups;
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final ProducerIdAllocator producerIds;
     private final Supplier<ClusterImage> image;
 
     /** A transaction that is open in a partition. Its id is empty if no coordinator holds it, or none answered. */
     public record OpenInPartition(ProducerStatus producer, Optional<String> transactionalId) {
-        public ProducerEpoch producerEpoch() {
-            return new ProducerEpoch(producer.producerId(), producer.epoch());
+        public TransactionalProducerIdAndEpoch producerEpoch() {
+            return new TransactionalProducerIdAndEpoch(producer.producerId(), producer.epoch());
         }
 
         public long firstOffset() {
@@ -67,7 +67,7 @@ public final class TransactionCoordinatorService {
     public TransactionCoordinatorService(
             TransactionCoordinatorRuntime coordinators,
             GroupCoordinatorRuntime groups,
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             ProducerIdAllocator producerIds,
             Supplier<ClusterImage> image) {
         this.coordinators = coordinators;
@@ -92,7 +92,7 @@ public final class TransactionCoordinatorService {
 
     /** See {@link TransactionRequest.Init}. Answers with {@code Granted} or {@code Refused}. */
     public CompletableFuture<TransactionReply> init(
-            String transactionalId, int timeoutMs, Optional<ProducerEpoch> present) {
+            String transactionalId, int timeoutMs, Optional<TransactionalProducerIdAndEpoch> present) {
         return handleRenewing(fresh -> new TransactionRequest.Init(transactionalId, timeoutMs, present, fresh));
     }
 
@@ -103,7 +103,7 @@ public final class TransactionCoordinatorService {
      */
     public CompletableFuture<TransactionReply> add(
             String transactionalId,
-            ProducerEpoch producer,
+            TransactionalProducerIdAndEpoch producer,
             List<TransactionParticipant> participants,
             long connection) {
         return participants.stream()
@@ -120,7 +120,7 @@ public final class TransactionCoordinatorService {
      */
     public CompletableFuture<TransactionReply> end(
             String transactionalId,
-            ProducerEpoch producer,
+            TransactionalProducerIdAndEpoch producer,
             Outcome outcome,
             TransactionProtocolVersion flow,
             long connection) {
@@ -133,7 +133,7 @@ public final class TransactionCoordinatorService {
      */
     public CompletableFuture<GroupReply> commitOffsets(
             String transactionalId,
-            ProducerEpoch producer,
+            TransactionalProducerIdAndEpoch producer,
             TransactionProtocolVersion flow,
             GroupRequest.CommitOffsets commit) {
         TransactionParticipant group = new TransactionParticipant.Group(commit.groupId());
@@ -145,7 +145,8 @@ public final class TransactionCoordinatorService {
                 .thenCompose(reply -> reply instanceof TransactionReply.Admitted(int number)
                         ? groups.handle(
                                 new GroupRequest.CommitInTransaction(
-                                        commit, new GroupTransaction(producer.producerId(), producer.epoch(), number)),
+                                        commit,
+                                        new OffsetCommitTransactionId(producer.producerId(), producer.epoch(), number)),
                                 new CompletableFuture<>())
                         : CompletableFuture.completedFuture(forGroupClient((Refused) reply)));
     }
@@ -182,8 +183,9 @@ public final class TransactionCoordinatorService {
      * that it is not torn; if it was committed before, it stays so. Answers with {@code Written} once it has ended here,
      * or with {@code Refused}.
      */
-    public CompletableFuture<TransactionReply> abortAt(PartitionId partition, ProducerEpoch producer) {
-        Optional<PartitionRuntime> leader =
+    public CompletableFuture<TransactionReply> abortAt(
+            PartitionId partition, TransactionalProducerIdAndEpoch producer) {
+        Optional<ReplicaRuntime> leader =
                 partitions.find(partition).filter(found -> found.view().isLeader());
         if (!isAvailable() || leader.isEmpty()) {
             return CompletableFuture.completedFuture(
@@ -205,7 +207,7 @@ public final class TransactionCoordinatorService {
     }
 
     private CompletableFuture<TransactionReply> abortOpen(
-            PartitionRuntime partition, ProducerEpoch producer, ProducerStatus open) {
+            ReplicaRuntime partition, TransactionalProducerIdAndEpoch producer, ProducerStatus open) {
         if (open.epoch() != producer.epoch()) {
             return CompletableFuture.completedFuture(new Refused(
                     ErrorCode.PRODUCER_FENCED,
@@ -214,7 +216,7 @@ public final class TransactionCoordinatorService {
         }
         return resolve(partition.id(), open, true).thenCompose(reply -> switch (reply) {
             case TransactionReply.Orphaned(TransactionDecision decision) ->
-                partition.writeMarker(new TransactionalWrite.OrphanEnd(decision, open.openOffset()), decision);
+                partition.writeMarker(new TransactionalBatchInfo.OrphanEnd(decision, open.openOffset()), decision);
             case TransactionReply.Held held ->
                 CompletableFuture.<TransactionReply>completedFuture(new TransactionReply.Written());
             default -> CompletableFuture.completedFuture(reply);
@@ -246,7 +248,7 @@ public final class TransactionCoordinatorService {
     private CompletableFuture<TransactionReply> resolve(
             PartitionId partition, ProducerStatus open, boolean isAbortWanted) {
         return coordinators.sendToCoordinator(new TransactionRequest.Resolve(
-                new ProducerEpoch(open.producerId(), open.epoch()),
+                new TransactionalProducerIdAndEpoch(open.producerId(), open.epoch()),
                 new TransactionParticipant.Partition(partition),
                 open.markerNumber(),
                 isAbortWanted));

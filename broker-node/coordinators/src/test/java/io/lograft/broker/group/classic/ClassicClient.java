@@ -1,5 +1,6 @@
 package io.lograft.broker.group.classic;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupRequest.Assignment;
@@ -11,7 +12,6 @@ import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.OpaqueBytes;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -58,7 +58,7 @@ final class ClassicClient {
         return group.send(
                 new Join(
                         GroupHarness.GROUP,
-                        new MemberIdentity(memberId, instanceId, name, "10.0.0.1"),
+                        new GroupMemberIdentity(memberId, instanceId, name, "10.0.0.1"),
                         timeouts,
                         protocolType,
                         protocols),

@@ -2,6 +2,7 @@ package io.lograft.broker.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
@@ -12,7 +13,6 @@ import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -222,7 +222,7 @@ final class GroupHarness {
     }
 
     /** One topic. */
-    private enum Catalog implements TopicCatalog {
+    private enum Catalog implements GroupCoordinatorTopicView {
         INSTANCE;
 
         @Override

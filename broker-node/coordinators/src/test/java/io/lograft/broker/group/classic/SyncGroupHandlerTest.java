@@ -2,10 +2,10 @@ package io.lograft.broker.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
 import io.lograft.broker.group.GroupRecord.ClassicMemberState;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ class SyncGroupHandlerTest {
 
     private ClassicMemberState written(String name, int number, String assignment) {
         return new ClassicMemberState(
-                new MemberIdentity(name + "-" + number, "", name, "10.0.0.1"),
+                new GroupMemberIdentity(name + "-" + number, "", name, "10.0.0.1"),
                 new GroupMemberTimeouts(10_000, 30_000),
                 ClassicClient.offer("range:01"),
                 ClassicClient.bytes(assignment),

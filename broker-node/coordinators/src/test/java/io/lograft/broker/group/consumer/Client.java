@@ -1,5 +1,6 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
@@ -8,7 +9,6 @@ import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -47,7 +47,7 @@ final class Client {
     ConsumerHeartbeat heartbeat(int memberEpoch, Set<PartitionId> reads, long maxWaitMs) {
         return new ConsumerHeartbeat(
                 Coordinator.GROUP,
-                new MemberIdentity(id, instanceId, "client", "host"),
+                new GroupMemberIdentity(id, instanceId, "client", "host"),
                 memberEpoch,
                 timeouts,
                 subscription,

@@ -1,6 +1,6 @@
 package io.lograft.broker.group.consumer;
 
-import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Topics for tests; immutable. */
-final class Topics implements TopicCatalog {
+final class Topics implements GroupCoordinatorTopicView {
     static final Topics NONE = new Topics(new TreeMap<>());
 
     private final SortedMap<String, Topic> byName;

@@ -10,26 +10,26 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorLoop;
 import io.lograft.broker.coordinator.CoordinatorPartition;
 import io.lograft.broker.coordinator.CoordinatorShard;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.host.BareHost;
 import io.lograft.broker.host.DirectoryReplicaHost;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskBudget;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
@@ -68,7 +68,7 @@ final class CoordinatorShardTest {
     private final EventLoopGroup loops = new EventLoopGroup("partition", 1, Clock.SYSTEM, 1_000, failures::add);
     private final BlockingTaskPool storage = new BlockingTaskPool("storage", 1, failures::add);
     private final BlockingTaskPool flushes = new BlockingTaskPool("flush", 2, failures::add);
-    private final PartitionRegistry registry = new PartitionRegistry();
+    private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private final DirectoryReplicaHost host = host();
     private GroupCoordinatorMemoryBudget budget = GroupCoordinatorMemoryBudget.unlimited();
 
@@ -81,11 +81,12 @@ final class CoordinatorShardTest {
                     registry,
                     new ReplicaDependencies(
                             new ReplicationServer(() -> "cluster", registry),
-                            new LeaderConnections(metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
+                            new FollowerToLeaderStreams(
+                                    metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                             UnansweredProposals.noneFails(),
                             flushes,
                             new CollectedFailures(failures::add),
-                            new DiskBudget(),
+                            new DiskSpaceBudget(),
                             BrokerMetrics.NONE));
             made.recover(LogConfig.DEFAULTS).join();
             return made;
@@ -104,7 +105,7 @@ final class CoordinatorShardTest {
         assertThat(failures).isEmpty();
     }
 
-    private PartitionRuntime opened(PartitionId partition) throws Exception {
+    private ReplicaRuntime opened(PartitionId partition) throws Exception {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         storage.execute(() -> storage.execute(() -> passed.complete(null)));
         passed.get(20, TimeUnit.SECONDS);
@@ -112,7 +113,7 @@ final class CoordinatorShardTest {
     }
 
     private CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard() throws Exception {
-        PartitionRuntime partition = opened(OFFSETS);
+        ReplicaRuntime partition = opened(OFFSETS);
         CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
                 GroupCoordinatorCore.KIND,
                 CoordinatorPartition.of(partition),
@@ -139,12 +140,12 @@ final class CoordinatorShardTest {
                 leaderEpoch,
                 leaderEpoch,
                 isLeader,
-                List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)));
+                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)));
     }
 
     private void configure(
-            int leaderEpoch, int partitionEpoch, boolean isLeader, List<PartitionConfiguration.Member> members) {
-        PartitionConfiguration configuration = new PartitionConfiguration(
+            int leaderEpoch, int partitionEpoch, boolean isLeader, List<PartitionLeaderAndIsr.Member> members) {
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
                 SELF,
                 7,
                 isLeader ? Optional.of(SELF) : Optional.empty(),
@@ -156,7 +157,7 @@ final class CoordinatorShardTest {
                 -1);
         BareHost.configure(
                 host,
-                new ReplicaSpec(
+                new DesiredReplicaState(
                         OFFSETS,
                         new TopicPartition(InternalTopic.OFFSETS.topicName(), 0),
                         LogConfig.DEFAULTS,
@@ -341,7 +342,7 @@ final class CoordinatorShardTest {
         begun.get(20, TimeUnit.SECONDS);
         configure(1, false);
         configure(2, true);
-        PartitionRuntime partition = registry.find(OFFSETS).orElseThrow();
+        ReplicaRuntime partition = registry.find(OFFSETS).orElseThrow();
         while (partition.view().leaderEpoch() != 2) {
             Thread.onSpinWait();
         }
@@ -383,22 +384,22 @@ final class CoordinatorShardTest {
     void aReplicaWithTheNameOfTheTransactionsIsTheirsOnlyIfABrokerCreatedItsTopic(boolean isMarked) throws Exception {
         BareHost.configure(
                 host,
-                new ReplicaSpec(
+                new DesiredReplicaState(
                         ORDERS,
                         new TopicPartition(InternalTopic.TRANSACTIONS.topicName(), ORDERS.partition()),
                         LogConfig.DEFAULTS,
                         ProduceRules.of(1 << 20),
-                        new PartitionConfiguration(
+                        new PartitionLeaderAndIsr(
                                 SELF,
                                 7,
                                 Optional.of(SELF),
                                 0,
                                 0,
-                                List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)),
+                                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)),
                                 1,
                                 FlushMode.COMMIT,
                                 -1),
-                        ReplicaSpec.Joining.NONE,
+                        DesiredReplicaState.Joining.NONE,
                         isMarked));
 
         assertThat(opened(ORDERS).internalTopic().isPresent()).isEqualTo(isMarked);
@@ -411,7 +412,7 @@ final class CoordinatorShardTest {
         CompletableFuture<GroupReply> early = commitWhileLoading(shard);
         groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(false), turn)));
         groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(true), turn)));
-        configure(2, 3, true, List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)));
+        configure(2, 3, true, List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)));
         assertThat(early.get(20, TimeUnit.SECONDS))
                 .isInstanceOfSatisfying(
                         GroupReply.Committed.class,
@@ -436,8 +437,8 @@ final class CoordinatorShardTest {
     private CompletableFuture<GroupReply> commitWhileLoading(
             CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard) throws Exception {
         untilServed(shard, commit(1));
-        PartitionConfiguration.Member self = new PartitionConfiguration.Member(SELF, 7, true, false, true);
-        PartitionConfiguration.Member other = new PartitionConfiguration.Member(new BrokerId(2), 3, true, false, true);
+        PartitionLeaderAndIsr.Member self = new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true);
+        PartitionLeaderAndIsr.Member other = new PartitionLeaderAndIsr.Member(new BrokerId(2), 3, true, false, true);
         configure(1, 1, true, List.of(self, other));
         while (registry.find(OFFSETS).orElseThrow().view().leaderEpoch() < 1) {
             Thread.onSpinWait();
@@ -469,7 +470,7 @@ final class CoordinatorShardTest {
     private CompletableFuture<GroupReply> untilTaken(
             CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard, GroupRequest request)
             throws Exception {
-        PartitionRuntime partition = registry.find(OFFSETS).orElseThrow();
+        ReplicaRuntime partition = registry.find(OFFSETS).orElseThrow();
         long endBefore = partition.log().logEndOffset();
         CompletableFuture<GroupReply> reply = ask(shard, request);
         while (partition.log().logEndOffset() == endBefore) {
@@ -483,7 +484,7 @@ final class CoordinatorShardTest {
     }
 
     /** Every topic exists, or none does; nobody may subscribe to any. */
-    private record Topics(boolean doAllExist) implements TopicCatalog {
+    private record Topics(boolean doAllExist) implements GroupCoordinatorTopicView {
         @Override
         public List<String> names() {
             return List.of();

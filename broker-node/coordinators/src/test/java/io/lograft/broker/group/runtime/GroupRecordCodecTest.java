@@ -8,11 +8,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupTransaction;
-import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.Subscription;
 import io.lograft.model.PartitionId;
@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 final class GroupRecordCodecTest {
     private static final PartitionId PARTITION = new PartitionId(new TopicId(0x0102030405060708L, -1), 3);
-    private static final MemberIdentity MEMBER = new MemberIdentity("member-1", "instance", "client", "10.0.0.1");
+    private static final GroupMemberIdentity MEMBER =
+            new GroupMemberIdentity("member-1", "instance", "client", "10.0.0.1");
     private static final GroupMemberTimeouts TIMEOUTS = new GroupMemberTimeouts(10_000, 60_000);
 
     private static List<GroupRecord> records() {
@@ -81,7 +82,8 @@ final class GroupRecordCodecTest {
                         1L << 61,
                         PARTITION,
                         Optional.of(new GroupRecord.PendingCommit(
-                                new GroupTransaction(1L << 61, 3, 8), new CommittedOffset(42, 2, "text", 9_000)))),
+                                new OffsetCommitTransactionId(1L << 61, 3, 8),
+                                new CommittedOffset(42, 2, "text", 9_000)))),
                 new GroupRecord.PendingOffset("g", 1L << 61, PARTITION, Optional.empty()),
                 new GroupRecord.TransactionEnded("g", 0, Optional.of(0)),
                 new GroupRecord.TransactionEnded("g", 1L << 61, Optional.empty()),
@@ -90,7 +92,11 @@ final class GroupRecordCodecTest {
                         "g",
                         "m",
                         Optional.of(new GroupRecord.ShareMemberState(
-                                new MemberIdentity("m", "", "client", "host"), List.of("a"), true, 45_000, 1_000))),
+                                new GroupMemberIdentity("m", "", "client", "host"),
+                                List.of("a"),
+                                true,
+                                45_000,
+                                1_000))),
                 new GroupRecord.ShareMember("g", "m", Optional.empty()),
                 new GroupRecord.GroupRemoved("g", GroupKind.SHARE),
                 new GroupRecord.GroupRemoved("g", GroupKind.CLASSIC),

@@ -3,13 +3,13 @@ package io.lograft.broker.group.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.coordinator.CoordinatorRecord;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.GroupTransaction;
-import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.Feature;
@@ -48,7 +48,7 @@ final class RestoredOffsetsTest {
     private static final TopicId RESULTS = new TopicId(2, 2);
     private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
     private static final GroupShard.Clocks NOW = new GroupShard.Clocks(1_000, 1_000, true);
-    private static final GroupTransaction TRANSACTION = new GroupTransaction(7, 0, 1);
+    private static final OffsetCommitTransactionId TRANSACTION = new OffsetCommitTransactionId(7, 0, 1);
 
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private ClusterImage image = ClusterImage.empty();
@@ -89,7 +89,7 @@ final class RestoredOffsetsTest {
         return image.partition(FIRST).orElseThrow().leaderEpoch();
     }
 
-    private TopicCatalog topics() {
+    private GroupCoordinatorTopicView topics() {
         return new MetadataTopicCatalog(image, () -> image, (reader, topic) -> true);
     }
 

@@ -3,12 +3,12 @@ package io.lograft.broker.group.runtime;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.coordinator.SimShardHost;
 import io.lograft.broker.coordinator.SimShardPartition;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public final class SimGroupHost extends SimShardHost<GroupCoordinatorCore, Group
                         GroupCoordinatorMemoryBudget.unlimited()));
     }
 
-    public void topicsChanged(TopicCatalog topics) {
+    public void topicsChanged(GroupCoordinatorTopicView topics) {
         topicsChanged((core, turn) -> core.topicsChanged(topics, turn));
     }
 

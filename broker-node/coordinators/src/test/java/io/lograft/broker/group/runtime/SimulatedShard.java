@@ -4,11 +4,11 @@ import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.coordinator.CoordinatorLoop;
 import io.lograft.broker.coordinator.CoordinatorPartition;
 import io.lograft.broker.coordinator.CoordinatorShard;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.TopicCatalog;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -55,7 +55,7 @@ public final class SimulatedShard {
     }
 
     /** On the loop. */
-    public void topicsChanged(TopicCatalog topics) {
+    public void topicsChanged(GroupCoordinatorTopicView topics) {
         shard.topicsChanged((core, turn) -> core.topicsChanged(topics, turn));
     }
 

@@ -2,9 +2,11 @@ package io.lograft.broker.group.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
@@ -17,9 +19,7 @@ import io.lograft.broker.group.GroupRequest.ShareHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareLimits;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
@@ -43,7 +43,8 @@ final class ShareGroupTest {
     private GroupShard shard;
     private long nowMs;
 
-    private record Catalog(Map<String, Integer> partitionCounts, boolean isUpgraded) implements TopicCatalog {
+    private record Catalog(Map<String, Integer> partitionCounts, boolean isUpgraded)
+            implements GroupCoordinatorTopicView {
         @Override
         public boolean supports(Feature feature) {
             return isUpgraded;
@@ -216,8 +217,8 @@ final class ShareGroupTest {
         return new TopicId(1, topic.hashCode());
     }
 
-    private static MemberIdentity identity(String member) {
-        return new MemberIdentity(member, "", "client", "host");
+    private static GroupMemberIdentity identity(String member) {
+        return new GroupMemberIdentity(member, "", "client", "host");
     }
 
     private static ErrorCode code(GroupReply reply) {

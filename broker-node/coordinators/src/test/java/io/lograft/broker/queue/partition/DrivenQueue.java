@@ -3,18 +3,18 @@ package io.lograft.broker.queue.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.AcquireLimits;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueClockReading;
 import io.lograft.broker.queue.QueueLeaseGrant;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.model.Isolation;
@@ -166,11 +166,11 @@ final class DrivenQueue {
         return pages.values().stream().mapToInt(ByteBuffer::remaining).sum();
     }
 
-    QueueStatus status() {
+    QueuePartitionStatus status() {
         return core.status("", time());
     }
 
-    QueueAdminResult run(QueueAdminCommand command) {
+    QueueAdminResult run(QueuePartitionAdminOperation command) {
         QueueAdminResult report = core.run(command, "", time());
         storeIfOn();
         return report;

@@ -3,14 +3,14 @@ package io.lograft.broker.queue.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.AcquireLimits;
-import io.lograft.broker.queue.BlockingQueueRecord;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueKeyHasher;
 import io.lograft.broker.queue.QueueLeaseGrant;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
@@ -51,17 +51,17 @@ final class KeyOrderTest {
         assertThat(queue.storedBytes()).isLessThan(1_000);
         queue.write();
         queue.failOver();
-        BlockingQueueRecord holdup = queue.run(new QueueAdminCommand.Explain(Optional.empty()))
+        QueueRecordDiagnosis holdup = queue.run(new QueuePartitionAdminOperation.Explain(Optional.empty()))
                 .blockingRecords()
                 .getFirst();
         assertThat(holdup.key()).contains(key("stuck"));
-        assertThat(holdup.cause()).isEqualTo(BlockingQueueRecord.Cause.WAITING);
+        assertThat(holdup.cause()).isEqualTo(QueueRecordDiagnosis.Cause.WAITING);
         assertThat(holdup.behind()).isEqualTo(count - 1);
 
-        assertThat(queue.run(new QueueAdminCommand.Retry(Optional.of(key("other"))))
+        assertThat(queue.run(new QueuePartitionAdminOperation.Retry(Optional.of(key("other"))))
                         .changedCount())
                 .isZero();
-        assertThat(queue.run(new QueueAdminCommand.Retry(Optional.of(key("stuck"))))
+        assertThat(queue.run(new QueuePartitionAdminOperation.Retry(Optional.of(key("stuck"))))
                         .changedCount())
                 .isEqualTo(1);
         assertThat(queue.drain(sdk).stream().mapToLong(offset -> offset).toArray())

@@ -24,7 +24,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 /** A log in memory, which tests fill, compact and cut. */
-final class MemoryQueueLog implements QueueLog {
+final class MemoryQueueLog implements QueuePartitionLogView {
     /** By last offset. */
     private final NavigableMap<Long, QueueBatch> batches = new TreeMap<>();
 

@@ -3,9 +3,9 @@ package io.lograft.broker.queue.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.DeadLetter;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class PendingDeadLetterTrackerTest {
         queue.settle(worker, QueueSettlement.Kind.RETRY, queue.take(worker, 1));
         queue.core.deadLettersWritten(1);
 
-        assertThat(queue.run(new QueueAdminCommand.Redrive(List.of(0L, 0L, 1L, 7L)))
+        assertThat(queue.run(new QueuePartitionAdminOperation.Redrive(List.of(0L, 0L, 1L, 7L)))
                         .changedCount())
                 .isEqualTo(1);
         queue.failOver();
@@ -62,7 +62,7 @@ final class PendingDeadLetterTrackerTest {
         queue.log.append("a");
         queue.log.append("b");
         assertThat(queue.drain(worker)).containsExactly(0L, 1L);
-        QueueAdminCommand redrive = new QueueAdminCommand.Redrive(List.of(0L, 1L));
+        QueuePartitionAdminOperation redrive = new QueuePartitionAdminOperation.Redrive(List.of(0L, 1L));
 
         queue.log.isAtHand = offset -> offset == 1;
         assertThat(queue.run(redrive).error()).isEqualTo(ErrorCode.BUSY);

@@ -2,11 +2,11 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.BlockingQueueRecord;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.model.ErrorCode;
@@ -138,8 +138,9 @@ final class QueueLeasesTest {
         queue.pass(9_000);
         queue.settle(one, QueueSettlement.Kind.RENEW, List.of(0L, 1L));
 
-        assertThat(queue.run(new QueueAdminCommand.Explain(Optional.empty())).blockingRecords())
-                .extracting(BlockingQueueRecord::sinceMs)
+        assertThat(queue.run(new QueuePartitionAdminOperation.Explain(Optional.empty()))
+                        .blockingRecords())
+                .extracting(QueueRecordDiagnosis::sinceMs)
                 .containsExactly(DrivenQueue.START_MS, DrivenQueue.START_MS + 1_000);
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.transaction.runtime;
 
-import io.lograft.broker.participant.ProducerEpoch;
-import io.lograft.broker.transaction.TransactionRecord;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
+import io.lograft.broker.transaction.TransactionStateRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
@@ -15,10 +15,10 @@ public final class StoredIds {
     private StoredIds() {}
 
     /** A batch for {@code __transaction_state} by which an idle transactional id has this producer id and epoch. */
-    public static ByteBuffer idle(String transactionalId, ProducerEpoch producer, long wallMs) {
+    public static ByteBuffer idle(String transactionalId, TransactionalProducerIdAndEpoch producer, long wallMs) {
         TransactionalIdImage image =
                 new TransactionalIdImage(producer, Optional.empty(), 1_000, 0, Optional.empty(), List.of(), wallMs);
-        TransactionRecord record = new TransactionRecord(transactionalId, Optional.of(image));
+        TransactionStateRecord record = new TransactionStateRecord(transactionalId, Optional.of(image));
         BatchBuilder builder = new BatchBuilder(1 << 12);
         builder.append(
                 wallMs,

@@ -3,8 +3,8 @@ package io.lograft.broker.transaction.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.transaction.TransactionListFilter;
 import io.lograft.broker.transaction.TransactionListFilter.Slice;
 import java.util.ArrayDeque;
@@ -92,6 +92,12 @@ final class TransactionListerTest {
 
     private static TransactionalIdOverview idle(String id) {
         return new TransactionalIdOverview(
-                id, new ProducerEpoch(1, (short) 0), TransactionalIdOverview.State.EMPTY, 1, -1, 0, List.of());
+                id,
+                new TransactionalProducerIdAndEpoch(1, (short) 0),
+                TransactionalIdOverview.State.EMPTY,
+                1,
+                -1,
+                0,
+                List.of());
     }
 }

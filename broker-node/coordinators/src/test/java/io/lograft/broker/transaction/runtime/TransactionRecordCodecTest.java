@@ -3,11 +3,11 @@ package io.lograft.broker.transaction.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
-import io.lograft.broker.transaction.TransactionRecord;
+import io.lograft.broker.transaction.TransactionStateRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -22,12 +22,13 @@ import org.junit.jupiter.api.Test;
 final class TransactionRecordCodecTest {
     @Test
     void everyFieldGoesToTheLogAndBack() throws IOException {
-        ProducerEpoch old = new ProducerEpoch(TransactionalProducerIds.of(3, 7), (short) 32_766);
+        TransactionalProducerIdAndEpoch old =
+                new TransactionalProducerIdAndEpoch(TransactionalProducerIds.of(3, 7), (short) 32_766);
         List<TransactionParticipant> participants = List.of(
                 new TransactionParticipant.Partition(new PartitionId(new TopicId(0, 0), 0)),
                 new TransactionParticipant.Group("billing"));
         TransactionalIdImage image = new TransactionalIdImage(
-                new ProducerEpoch(TransactionalProducerIds.of(3, 8), (short) 0),
+                new TransactionalProducerIdAndEpoch(TransactionalProducerIds.of(3, 8), (short) 0),
                 Optional.of(old),
                 60_000,
                 1,
@@ -47,10 +48,10 @@ final class TransactionRecordCodecTest {
                                 true,
                                 List.of())),
                 12);
-        for (TransactionRecord record : List.of(
-                new TransactionRecord("zahlung-ä", Optional.of(image)),
-                new TransactionRecord("gone", Optional.empty()),
-                TransactionRecord.BARRIER)) {
+        for (TransactionStateRecord record : List.of(
+                new TransactionStateRecord("zahlung-ä", Optional.of(image)),
+                new TransactionStateRecord("gone", Optional.empty()),
+                TransactionStateRecord.BARRIER)) {
             ByteString key = TransactionRecordCodec.key(record);
             assertThat(key.isEmpty()).as("a compacted topic needs keys").isFalse();
             assertThat(TransactionRecordCodec.decode(key, TransactionRecordCodec.value(record)))

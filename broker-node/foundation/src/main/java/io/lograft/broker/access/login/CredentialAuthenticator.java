@@ -37,8 +37,8 @@ public final class CredentialAuthenticator {
 
     private final BrokerAuthorizer authorizer;
     private final Optional<JwtAuthenticator> tokens;
-    private final LoginQueue<CallerIdentity> forPasswords;
-    private final LoginQueue<CallerIdentity> forTokens;
+    private final CredentialCheckQueue<CallerIdentity> forPasswords;
+    private final CredentialCheckQueue<CallerIdentity> forTokens;
     private final Executor afterFailure;
     private final byte[] secret = randomText().getBytes(StandardCharsets.UTF_8);
     /** Successful logins, indexed by an HMAC of the credentials so that no password stays on the heap. */
@@ -67,8 +67,8 @@ public final class CredentialAuthenticator {
         this.afterFailure = afterFailure;
         this.authorizer = authorizer;
         this.tokens = tokens;
-        this.forPasswords = new LoginQueue<>(passwordWorker);
-        this.forTokens = new LoginQueue<>(tokenWorker);
+        this.forPasswords = new CredentialCheckQueue<>(passwordWorker);
+        this.forTokens = new CredentialCheckQueue<>(tokenWorker);
     }
 
     /** A text that cannot be guessed. */
@@ -205,7 +205,10 @@ public final class CredentialAuthenticator {
     }
 
     private CompletableFuture<CallerIdentity> check(
-            LoginQueue<CallerIdentity> queue, String credential, String host, Supplier<CallerIdentity> slowCheck) {
+            CredentialCheckQueue<CallerIdentity> queue,
+            String credential,
+            String host,
+            Supplier<CallerIdentity> slowCheck) {
         String key = HexFormat.of().formatHex(Scram.SHA_256.hmac(secret, credential));
         Optional<CallerIdentity> known = cached(key, host);
         if (known.isPresent()) {

@@ -56,10 +56,10 @@ public final class JwtAuthenticator {
                 .outageTolerant(OUTAGE_MS_MAX)
                 .build();
         JWSKeySelector<SecurityContext> usual = new JWSVerificationKeySelector<>(algorithms, published);
-        processor.setJWSKeySelector((header, context) -> EdwardsSignatures.isUsedBy(header)
-                ? EdwardsSignatures.keys(published, header)
+        processor.setJWSKeySelector((header, context) -> EdDsaTokenVerifier.isUsedBy(header)
+                ? EdDsaTokenVerifier.keys(published, header)
                 : usual.selectJWSKeys(header, context));
-        processor.setJWSVerifierFactory(new EdwardsSignatures());
+        processor.setJWSVerifierFactory(new EdDsaTokenVerifier());
         processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(
                 JOSEObjectType.JWT,
                 new JOSEObjectType("application/jwt"),

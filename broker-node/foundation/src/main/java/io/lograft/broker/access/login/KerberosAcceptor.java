@@ -26,7 +26,7 @@ public final class KerberosAcceptor {
     private final String service;
     private final KerberosPrincipalMapper names;
     private final String defaultRealm;
-    private final LoginQueue<Step> queue;
+    private final CredentialCheckQueue<Step> queue;
     private volatile Keytab keytab;
 
     /**
@@ -36,7 +36,7 @@ public final class KerberosAcceptor {
     public KerberosAcceptor(Settings settings, Keytab first, Executor worker) {
         service = settings.service();
         names = settings.names();
-        queue = new LoginQueue<>(worker);
+        queue = new CredentialCheckQueue<>(worker);
         setKeytab(first);
         defaultRealm = settings.defaultRealm()
                 .orElseGet(() -> servicePrincipalsIn(first).getFirst().realm());

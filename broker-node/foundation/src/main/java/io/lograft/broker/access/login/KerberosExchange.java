@@ -55,8 +55,8 @@ final class KerberosExchange implements SaslExchange {
                 throw refuse(fault.get());
             }
         }
-        Optional<ByteBuffer> answer = Optional.ofNullable(evaluate(message)).map(ByteBuffer::wrap);
-        return new Step(answer, server.isComplete() ? Optional.of(identity()) : Optional.empty());
+        Optional<ByteBuffer> response = Optional.ofNullable(evaluate(message)).map(ByteBuffer::wrap);
+        return new Step(response, server.isComplete() ? Optional.of(identity()) : Optional.empty());
     }
 
     private byte[] evaluate(byte[] message) {
@@ -85,9 +85,9 @@ final class KerberosExchange implements SaslExchange {
     /** As in Kafka, the principal that the ticket proves counts, and not the name that the client asks for. */
     private void authorize(Callback[] callbacks) {
         for (Callback callback : callbacks) {
-            if (callback instanceof AuthorizeCallback asked) {
-                principal = asked.getAuthenticationID();
-                asked.setAuthorized(true);
+            if (callback instanceof AuthorizeCallback requested) {
+                principal = requested.getAuthenticationID();
+                requested.setAuthorized(true);
             }
         }
     }

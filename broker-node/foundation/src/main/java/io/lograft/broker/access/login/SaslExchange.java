@@ -20,8 +20,8 @@ public interface SaslExchange {
      * @param identity the client's identity, after the last message
      */
     record Step(Optional<ByteBuffer> response, Optional<CallerIdentity> identity) {
-        static Step ofText(String answer, Optional<CallerIdentity> identity) {
-            return new Step(Optional.of(ByteBuffer.wrap(answer.getBytes(StandardCharsets.UTF_8))), identity);
+        static Step ofText(String response, Optional<CallerIdentity> identity) {
+            return new Step(Optional.of(ByteBuffer.wrap(response.getBytes(StandardCharsets.UTF_8))), identity);
         }
 
         static Step done(CallerIdentity identity) {

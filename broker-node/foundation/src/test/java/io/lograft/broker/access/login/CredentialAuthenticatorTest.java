@@ -115,7 +115,7 @@ class CredentialAuthenticatorTest {
 
     @Test
     void oneHostCannotKeepOthersFromSigningIn() {
-        IntStream.range(0, LoginQueue.PER_HOST_MAX)
+        IntStream.range(0, CredentialCheckQueue.PER_HOST_MAX)
                 .forEach(guess -> credentialAuth.byPassword("user", "guess" + guess, "a"));
         assertThatThrownBy(() -> credentialAuth.byPassword("user", "one more", "a"))
                 .hasMessageContaining("too many");

@@ -80,7 +80,7 @@ class SaslMechanismsTest {
 
     @Test
     void ticketsWaitForTheWorkerAndOneHostCannotFillItsQueue() {
-        List<CompletableFuture<SaslExchange.Step>> waiting = IntStream.range(0, LoginQueue.PER_HOST_MAX)
+        List<CompletableFuture<SaslExchange.Step>> waiting = IntStream.range(0, CredentialCheckQueue.PER_HOST_MAX)
                 .mapToObj(each -> mechanisms.begin("GSSAPI", "a").next(new byte[] {0x60}))
                 .toList();
         assertThat(waiting).noneMatch(CompletableFuture::isDone);

@@ -48,7 +48,7 @@ public final class BatchCleaner {
             OffsetMap newest,
             long end,
             CompactionTransactionState transactions,
-            KeyHasher hasher,
+            CompactionKeyHasher hasher,
             long nowMs,
             long deleteHorizonMs) {}
 

@@ -33,7 +33,7 @@ public final class OffsetMap {
     }
 
     /** Records a key's offset, which is above all noted before. False, and nothing changes, if there is no room. */
-    public boolean put(KeyHasher key, long offset) {
+    public boolean put(CompactionKeyHasher key, long offset) {
         int at = find(key);
         if (isFree(at)) {
             if (count == keysMax) {
@@ -48,11 +48,11 @@ public final class OffsetMap {
     }
 
     /** The newest offset of a key, -1 if it has none. */
-    public long get(KeyHasher key) {
+    public long get(CompactionKeyHasher key) {
         return table[find(key) + 2] - 1;
     }
 
-    private int find(KeyHasher key) {
+    private int find(CompactionKeyHasher key) {
         int slot = (int) Long.remainderUnsigned(key.low(), slots);
         while (true) {
             int at = slot * LONGS_PER_SLOT;

@@ -1,7 +1,7 @@
 package io.lograft.broker.log.config;
 
 import io.lograft.broker.budget.ProducerStateBudget;
-import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import java.time.Duration;
 
@@ -34,7 +34,7 @@ public record LogConfig(
 
         /** The clock that a value of {@code message.timestamp.type} names. */
         public static Timestamps of(String value) {
-            return value.equals(RecordSettingTable.LOG_APPEND_TIME) ? LOG_APPEND_TIME : CREATE_TIME;
+            return value.equals(ProducedRecordSettingTable.LOG_APPEND_TIME) ? LOG_APPEND_TIME : CREATE_TIME;
         }
     }
 
@@ -53,7 +53,7 @@ public record LogConfig(
         StorageSettingTable.SEGMENT_BYTES.require(segmentBytes);
         StorageSettingTable.ROLL_MS.require(segmentAge.toMillis());
         StorageSettingTable.INDEX_INTERVAL_BYTES.require(indexIntervalBytes);
-        RecordSettingTable.PRODUCER_EXPIRY.require(producerExpiry.toMillis());
+        ProducedRecordSettingTable.PRODUCER_EXPIRY.require(producerExpiry.toMillis());
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.lograft.broker.log.config;
 
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.util.Map;
 
 /**
@@ -39,18 +39,20 @@ public record TierConfig(Mode mode, long localMs, long localBytes, long uploadIn
 
     /** A topic's settings over the broker's. The mode depends on the topic alone, so all brokers agree on it. */
     public TierConfig with(Map<String, String> topic) {
-        boolean isEnabled = RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic).orElse(false);
+        boolean isEnabled =
+                RemoteStorageSettingTable.REMOTE_STORAGE.ofTopic(topic).orElse(false);
         boolean isPaused =
-                RemoteSettingTable.REMOTE_COPY_DISABLED.ofTopic(topic).orElse(false);
-        boolean deletes =
-                RemoteSettingTable.REMOTE_DELETE_ON_DISABLE.ofTopic(topic).orElse(false);
+                RemoteStorageSettingTable.REMOTE_COPY_DISABLED.ofTopic(topic).orElse(false);
+        boolean deletes = RemoteStorageSettingTable.REMOTE_DELETE_ON_DISABLE
+                .ofTopic(topic)
+                .orElse(false);
         Mode enabled = isPaused ? Mode.KEEP : Mode.COPY;
         Mode disabled = deletes ? Mode.DISCARD : Mode.KEEP;
         return new TierConfig(
                 isEnabled ? enabled : disabled,
-                RemoteSettingTable.LOCAL_RETENTION_MS.ofTopic(topic).orElse(localMs),
-                RemoteSettingTable.LOCAL_RETENTION_BYTES.ofTopic(topic).orElse(localBytes),
-                RemoteSettingTable.REMOTE_UPLOAD_INTERVAL.ofTopic(topic).orElse(uploadIntervalMs));
+                RemoteStorageSettingTable.LOCAL_RETENTION_MS.ofTopic(topic).orElse(localMs),
+                RemoteStorageSettingTable.LOCAL_RETENTION_BYTES.ofTopic(topic).orElse(localBytes),
+                RemoteStorageSettingTable.REMOTE_UPLOAD_INTERVAL.ofTopic(topic).orElse(uploadIntervalMs));
     }
 
     /** How long uploaded segments stay on the brokers. */

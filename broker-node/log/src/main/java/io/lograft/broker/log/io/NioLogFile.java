@@ -28,7 +28,7 @@ final class NioLogFile implements LogFile {
     private final NioFileStore store;
     private final boolean isWritable;
     private final Object forcing = new Object();
-    private final AtomicReference<FileHandle> handle = new AtomicReference<>();
+    private final AtomicReference<RefCountedFileChannel> handle = new AtomicReference<>();
     /** Guarded by the lock of the store's names. */
     private String path;
     // The rest is guarded by this object's monitor.
@@ -51,7 +51,7 @@ final class NioLogFile implements LogFile {
 
     /** Gives the file the channel that made it; before another thread knows the file. */
     synchronized void opened(FileChannel channel) {
-        FileHandle first = new FileHandle(this, channel);
+        RefCountedFileChannel first = new RefCountedFileChannel(this, channel);
         handle.set(first);
         store.openFiles().add(first);
         first.release();
@@ -83,14 +83,14 @@ final class NioLogFile implements LogFile {
      */
     synchronized void keepOpen() throws IOException {
         if (!isClosed) {
-            FileHandle open = retained();
+            RefCountedFileChannel open = retained();
             store.openFiles().keep(open);
             open.release();
         }
     }
 
     private <T> T use(Use<T> use) throws IOException {
-        FileHandle open = handle.get();
+        RefCountedFileChannel open = handle.get();
         boolean isOpen = open != null && open.retain();
         if (!isOpen) {
             open = store.openFiles().openWithEviction(this::reopen);
@@ -105,7 +105,7 @@ final class NioLogFile implements LogFile {
         }
     }
 
-    private FileHandle reopen() throws IOException {
+    private RefCountedFileChannel reopen() throws IOException {
         Lock names = store.lockAgainstRenames();
         try {
             return retained();
@@ -115,13 +115,13 @@ final class NioLogFile implements LogFile {
     }
 
     /** A handle with one more user; opens the file where it is not. The caller holds the lock of the names. */
-    private synchronized FileHandle retained() throws IOException {
+    private synchronized RefCountedFileChannel retained() throws IOException {
         if (isClosed) {
             throw new ClosedChannelException();
         }
-        FileHandle open = handle.get();
+        RefCountedFileChannel open = handle.get();
         if (open == null || !open.retain()) {
-            open = new FileHandle(this, store.channel(path, isWritable));
+            open = new RefCountedFileChannel(this, store.channel(path, isWritable));
             handle.set(open);
             store.openFiles().add(open);
         }
@@ -139,7 +139,7 @@ final class NioLogFile implements LogFile {
     }
 
     /** Closes a handle that has been taken from this file as it was not used for long. */
-    synchronized void closeRetired(FileHandle retired) {
+    synchronized void closeRetired(RefCountedFileChannel retired) {
         handle.compareAndSet(retired, null);
         try (FileChannel channel = retired.channel()) {
             UnsyncedWriteChecksum unforced = run.get();
@@ -347,7 +347,7 @@ final class NioLogFile implements LogFile {
 
     @Override
     public void evict(long bytes) {
-        PageCache.evict(store.resolve(path()), bytes);
+        PageCacheEvictor.evict(store.resolve(path()), bytes);
     }
 
     /** Returns the size without opening the file. */
@@ -359,7 +359,7 @@ final class NioLogFile implements LogFile {
                 if (isClosed) {
                     throw new ClosedChannelException();
                 }
-                FileHandle open = handle.get();
+                RefCountedFileChannel open = handle.get();
                 return open == null ? store.sizeBytes(path) : sizeBytes(open);
             }
         } finally {
@@ -367,7 +367,7 @@ final class NioLogFile implements LogFile {
         }
     }
 
-    private long sizeBytes(FileHandle open) throws IOException {
+    private long sizeBytes(RefCountedFileChannel open) throws IOException {
         if (!open.retain()) {
             return store.sizeBytes(path);
         }
@@ -381,7 +381,7 @@ final class NioLogFile implements LogFile {
     @Override
     public void close() throws IOException {
         store.forget(this);
-        FileHandle open;
+        RefCountedFileChannel open;
         synchronized (this) {
             isClosed = true;
             open = handle.getAndSet(null);

@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 public final class OpenFileCache {
     private final int filesMax;
     /** The handles that may be closed, in the order in which they are considered for eviction. */
-    private final LinkedHashSet<FileHandle> handles = new LinkedHashSet<>();
+    private final LinkedHashSet<RefCountedFileChannel> handles = new LinkedHashSet<>();
 
-    private final LinkedHashSet<FileHandle> kept = new LinkedHashSet<>();
+    private final LinkedHashSet<RefCountedFileChannel> kept = new LinkedHashSet<>();
     private long opened;
 
     /** Creates an empty cache with this limit. */
@@ -44,7 +44,7 @@ public final class OpenFileCache {
     }
 
     /** Registers a handle that was opened just now. */
-    synchronized void add(FileHandle handle) {
+    synchronized void add(RefCountedFileChannel handle) {
         opened++;
         handles.add(handle);
     }
@@ -63,7 +63,8 @@ public final class OpenFileCache {
             try {
                 return opening.open();
             } catch (IOException failed) {
-                FileHandle retired = DiskFault.isLackOfDescriptors(failed) ? retireAbove(0, file -> true) : null;
+                RefCountedFileChannel retired =
+                        DiskFault.isLackOfDescriptors(failed) ? retireAbove(0, file -> true) : null;
                 if (retired == null) {
                     throw failed;
                 }
@@ -78,18 +79,18 @@ public final class OpenFileCache {
      */
     void closeSurplus(NioFileStore caller) {
         Predicate<NioLogFile> mayClose = file -> file.isOf(caller) || !file.mayNeedForceToClose();
-        for (FileHandle retired = retireAbove(filesMax, mayClose);
+        for (RefCountedFileChannel retired = retireAbove(filesMax, mayClose);
                 retired != null;
                 retired = retireAbove(filesMax, mayClose)) {
             retired.file().closeRetired(retired);
         }
     }
 
-    private synchronized FileHandle retireAbove(int count, Predicate<NioLogFile> mayClose) {
+    private synchronized RefCountedFileChannel retireAbove(int count, Predicate<NioLogFile> mayClose) {
         boolean isSurplus = handles.size() + kept.size() > count;
         for (int attempts = isSurplus ? 2 * handles.size() : 0; attempts > 0; attempts--) {
-            Iterator<FileHandle> first = handles.iterator();
-            FileHandle handle = first.next();
+            Iterator<RefCountedFileChannel> first = handles.iterator();
+            RefCountedFileChannel handle = first.next();
             first.remove();
             if (!handle.takeRecent() && mayClose.test(handle.file()) && handle.retireIfIdle()) {
                 return handle;
@@ -100,14 +101,14 @@ public final class OpenFileCache {
     }
 
     /** Exempts a handle from eviction until its file is closed. */
-    synchronized void keep(FileHandle handle) {
+    synchronized void keep(RefCountedFileChannel handle) {
         if (handles.remove(handle)) {
             kept.add(handle);
         }
     }
 
     /** Unregisters a handle that is about to be closed. */
-    synchronized void remove(FileHandle handle) {
+    synchronized void remove(RefCountedFileChannel handle) {
         if (!handles.remove(handle)) {
             kept.remove(handle);
         }

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Wraps a {@link FileStore}, and reports how long its disk operations take to a {@link DiskTimer}. Deleting, truncating
- * and closing are not timed, because a healthy disk can take seconds to free the blocks of a large file. Safe for use
- * by several threads.
+ * Wraps a {@link FileStore}, and reports how long its disk operations take to a {@link DiskOperationTimer}. Deleting,
+ * truncating and closing are not timed, because a healthy disk can take seconds to free the blocks of a large file.
+ * Safe for use by several threads.
  */
 public final class TimedFileStore implements FileStore {
     private final FileStore store;
-    private final DiskTimer timer;
+    private final DiskOperationTimer timer;
 
-    public TimedFileStore(FileStore store, DiskTimer timer) {
+    public TimedFileStore(FileStore store, DiskOperationTimer timer) {
         this.store = store;
         this.timer = timer;
     }
@@ -29,8 +29,8 @@ public final class TimedFileStore implements FileStore {
         void run() throws IOException;
     }
 
-    private <T> T call(DiskTimer.Kind kind, Query<T> query) throws IOException {
-        DiskTimer.Running running = timer.begin(kind, 0);
+    private <T> T call(DiskOperationTimer.Kind kind, Query<T> query) throws IOException {
+        DiskOperationTimer.Running running = timer.begin(kind, 0);
         try {
             return query.call();
         } finally {
@@ -38,8 +38,8 @@ public final class TimedFileStore implements FileStore {
         }
     }
 
-    private void run(DiskTimer.Kind kind, long flushedBytes, Action action) throws IOException {
-        DiskTimer.Running running = timer.begin(kind, flushedBytes);
+    private void run(DiskOperationTimer.Kind kind, long flushedBytes, Action action) throws IOException {
+        DiskOperationTimer.Running running = timer.begin(kind, flushedBytes);
         try {
             action.run();
         } finally {
@@ -49,32 +49,32 @@ public final class TimedFileStore implements FileStore {
 
     @Override
     public LogFile open(String path, OpenMode mode) throws IOException {
-        return new TimedFile(call(DiskTimer.Kind.OTHER, () -> store.open(path, mode)));
+        return new TimedFile(call(DiskOperationTimer.Kind.OTHER, () -> store.open(path, mode)));
     }
 
     @Override
     public boolean exists(String path) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.exists(path));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.exists(path));
     }
 
     @Override
     public boolean isDirectory(String path) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.isDirectory(path));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.isDirectory(path));
     }
 
     @Override
     public long sizeBytes(String path) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.sizeBytes(path));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.sizeBytes(path));
     }
 
     @Override
     public long lastModifiedMs(String path) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.lastModifiedMs(path));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.lastModifiedMs(path));
     }
 
     @Override
     public Object identity(String path) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.identity(path));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.identity(path));
     }
 
     @Override
@@ -84,22 +84,22 @@ public final class TimedFileStore implements FileStore {
 
     @Override
     public List<String> list(String directory) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.list(directory));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.list(directory));
     }
 
     @Override
     public void createDirectory(String path) throws IOException {
-        run(DiskTimer.Kind.OTHER, 0, () -> store.createDirectory(path));
+        run(DiskOperationTimer.Kind.OTHER, 0, () -> store.createDirectory(path));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        run(DiskTimer.Kind.OTHER, 0, () -> store.rename(from, to));
+        run(DiskOperationTimer.Kind.OTHER, 0, () -> store.rename(from, to));
     }
 
     @Override
     public boolean link(String path, String secondPath) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.link(path, secondPath));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.link(path, secondPath));
     }
 
     @Override
@@ -109,27 +109,27 @@ public final class TimedFileStore implements FileStore {
 
     @Override
     public void syncDirectory(String directory) throws IOException {
-        run(DiskTimer.Kind.FSYNC, 0, () -> store.syncDirectory(directory));
+        run(DiskOperationTimer.Kind.FSYNC, 0, () -> store.syncDirectory(directory));
     }
 
     @Override
     public long usableBytes() throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.usableBytes());
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.usableBytes());
     }
 
     @Override
     public long totalBytes() throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.totalBytes());
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.totalBytes());
     }
 
     @Override
     public long reservedBytes() throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.reservedBytes());
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.reservedBytes());
     }
 
     @Override
     public Optional<Closeable> lock(String path) throws IOException {
-        return call(DiskTimer.Kind.OTHER, () -> store.lock(path));
+        return call(DiskOperationTimer.Kind.OTHER, () -> store.lock(path));
     }
 
     @Override
@@ -152,17 +152,17 @@ public final class TimedFileStore implements FileStore {
                 bytes += source.remaining();
             }
             unforcedBytes.addAndGet(bytes);
-            run(DiskTimer.Kind.WRITE, 0, () -> file.write(position, sources));
+            run(DiskOperationTimer.Kind.WRITE, 0, () -> file.write(position, sources));
         }
 
         @Override
         public void force() throws IOException {
-            run(DiskTimer.Kind.FSYNC, unforcedBytes.getAndSet(0), file::force);
+            run(DiskOperationTimer.Kind.FSYNC, unforcedBytes.getAndSet(0), file::force);
         }
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return call(DiskTimer.Kind.READ, () -> file.read(target, position));
+            return call(DiskOperationTimer.Kind.READ, () -> file.read(target, position));
         }
 
         @Override

@@ -34,12 +34,13 @@ public final class RetentionPolicy {
      * @param nowMs the time; empty where it is not to be trusted, and nothing goes for its age
      */
     public static long logStart(
-            List<RetainedSegment> segments, RetentionConfig retention, long highWatermark, OptionalLong nowMs) {
+            List<SegmentRetentionInfo> segments, RetentionConfig retention, long highWatermark, OptionalLong nowMs) {
         long start = segments.getFirst().baseOffset();
-        long sizeBytes = segments.stream().mapToLong(RetainedSegment::sizeBytes).sum();
+        long sizeBytes =
+                segments.stream().mapToLong(SegmentRetentionInfo::sizeBytes).sum();
         long[] lastAppends = lastAppends(segments);
         for (int i = 0; i < segments.size(); i++) {
-            RetainedSegment segment = segments.get(i);
+            SegmentRetentionInfo segment = segments.get(i);
             boolean isActive = i == segments.size() - 1;
             boolean isSurplus =
                     retention.bytes() >= 0 && !isActive && sizeBytes - segment.sizeBytes() >= retention.bytes();
@@ -57,11 +58,11 @@ public final class RetentionPolicy {
     }
 
     /** Returns, for each segment, the latest time at which it can have been appended to. */
-    private static long[] lastAppends(List<RetainedSegment> segments) {
+    private static long[] lastAppends(List<SegmentRetentionInfo> segments) {
         long[] latest = new long[segments.size()];
         long bound = Long.MAX_VALUE;
         for (int i = latest.length - 1; i >= 0; i--) {
-            RetainedSegment segment = segments.get(i);
+            SegmentRetentionInfo segment = segments.get(i);
             if (segment.sizeBytes() > 0) {
                 bound = Math.min(bound, segment.lastAppendMs());
             }
@@ -70,7 +71,7 @@ public final class RetentionPolicy {
         return latest;
     }
 
-    private static boolean isOld(RetainedSegment segment, long lastAppendMs, long retentionMs, long nowMs) {
+    private static boolean isOld(SegmentRetentionInfo segment, long lastAppendMs, long retentionMs, long nowMs) {
         boolean isBelievable = segment.maxTimestampMs() >= 0 && segment.maxTimestampMs() <= nowMs;
         long newestMs = isBelievable ? segment.maxTimestampMs() : lastAppendMs;
         return nowMs - newestMs >= retentionMs && nowMs - lastAppendMs >= Math.min(retentionMs, GRACE_MS);

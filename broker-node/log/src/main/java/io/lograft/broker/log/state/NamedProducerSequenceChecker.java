@@ -35,7 +35,7 @@ final class NamedProducerSequenceChecker {
      *
      * @param known the producer's cached batches, oldest first; null if there are none
      */
-    static SequenceCheck check(Deque<ProducerStates.Entry> known, BatchHeader batch, SentSequences sent) {
+    static SequenceCheckResult check(Deque<ProducerStates.Entry> known, BatchHeader batch, SentSequences sent) {
         long base = NamedProducerId.sequence(batch.producerEpoch(), batch.baseSequence());
         long last = NamedProducerId.sequence(batch.producerEpoch(), batch.lastSequence());
         long first = sent.first() == 0 ? base : sent.first();
@@ -52,7 +52,7 @@ final class NamedProducerSequenceChecker {
         }
         if (known == null) {
             return sent.previous() == 0
-                    ? SequenceCheck.NEW
+                    ? SequenceCheckResult.NEW
                     : ProducerStates.refused(
                             ErrorCode.UNKNOWN_PRODUCER,
                             batch,
@@ -67,7 +67,7 @@ final class NamedProducerSequenceChecker {
                             + ", is not in the log; the last one written is " + newest);
         }
         if (first > newest) {
-            return SequenceCheck.NEW;
+            return SequenceCheckResult.NEW;
         }
         return last > newest
                 ? outOfOrder(batch, first, last, newest)
@@ -84,11 +84,11 @@ final class NamedProducerSequenceChecker {
         }
     }
 
-    private static SequenceCheck checkOld(
+    private static SequenceCheckResult checkOld(
             Deque<ProducerStates.Entry> known, BatchHeader batch, SequenceRange incoming) {
         ProducerStates.Entry newest = known.getLast();
         // Below the newest in the log, so it is committed once that one is.
-        SequenceCheck offsetUnknown = new SequenceCheck.Duplicate(UNKNOWN_OFFSET, newest.lastOffset());
+        SequenceCheckResult offsetUnknown = new SequenceCheckResult.Duplicate(UNKNOWN_OFFSET, newest.lastOffset());
         boolean isOldest = true;
         long before = 0;
         for (ProducerStates.Entry entry : known) {
@@ -100,7 +100,8 @@ final class NamedProducerSequenceChecker {
                 return switch (matchIn(entry, incoming)) {
                     case EXACT -> {
                         long lastOffset = entry.lastOffset() - (end - incoming.last());
-                        yield new SequenceCheck.Duplicate(lastOffset - (incoming.last() - incoming.base()), lastOffset);
+                        yield new SequenceCheckResult.Duplicate(
+                                lastOffset - (incoming.last() - incoming.base()), lastOffset);
                     }
                     case SOMEWHERE -> offsetUnknown;
                     case NOT_THERE ->
@@ -139,7 +140,7 @@ final class NamedProducerSequenceChecker {
         return first == base && incoming.isWithoutGaps() ? Match.EXACT : Match.SOMEWHERE;
     }
 
-    private static SequenceCheck outOfOrder(BatchHeader batch, long first, long last, long newest) {
+    private static SequenceCheckResult outOfOrder(BatchHeader batch, long first, long last, long newest) {
         return ProducerStates.refused(
                 ErrorCode.OUT_OF_ORDER_SEQUENCE,
                 batch,

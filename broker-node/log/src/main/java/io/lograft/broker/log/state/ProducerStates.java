@@ -131,12 +131,12 @@ public final class ProducerStates {
     }
 
     /** {@link #check(BatchHeader, SentSequences)} of a batch that came without further sequences. */
-    public SequenceCheck check(BatchHeader batch) {
+    public SequenceCheckResult check(BatchHeader batch) {
         return check(batch, SentSequences.NONE);
     }
 
     /** Whether the batch may be appended, is in the log, or must be refused. */
-    public SequenceCheck check(BatchHeader batch, SentSequences sent) {
+    public SequenceCheckResult check(BatchHeader batch, SentSequences sent) {
         return check(batch, sent, 0);
     }
 
@@ -144,9 +144,9 @@ public final class ProducerStates {
      * Checks a batch's sequences, ignoring the producer's batches below {@code fromOffset} unless it is a named
      * producer.
      */
-    public SequenceCheck check(BatchHeader batch, SentSequences sent, long fromOffset) {
+    public SequenceCheckResult check(BatchHeader batch, SentSequences sent, long fromOffset) {
         if (!batch.hasProducer() || batch.isControl()) {
-            return SequenceCheck.NEW;
+            return SequenceCheckResult.NEW;
         }
         CachedProducerState known = producers.get(batch.producerId());
         if (NamedProducerId.isNamed(batch.producerId())) {
@@ -170,7 +170,7 @@ public final class ProducerStates {
         }
         if (batch.producerEpoch() > known.epoch) {
             return batch.baseSequence() == 0
-                    ? SequenceCheck.NEW
+                    ? SequenceCheckResult.NEW
                     : refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "a new epoch starts at sequence 0");
         }
         boolean hasBatch = !known.batches.isEmpty() && known.lastOffset() >= fromOffset;
@@ -178,33 +178,33 @@ public final class ProducerStates {
     }
 
     /** Checks the batch of a producer that has no known batch, at most a marker. */
-    private static SequenceCheck checkFirst(BatchHeader batch, SentSequences sent) {
+    private static SequenceCheckResult checkFirst(BatchHeader batch, SentSequences sent) {
         if (batch.baseSequence() == 0) {
-            return SequenceCheck.NEW;
+            return SequenceCheckResult.NEW;
         }
         if (sent.hasEpochPerTransaction()) {
             // The transaction's first batches are missing, and it would commit without them.
             return refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "a transaction starts at sequence 0");
         }
         return sent.isOldestPending()
-                ? SequenceCheck.NEW
+                ? SequenceCheckResult.NEW
                 : refused(
                         ErrorCode.UNKNOWN_PRODUCER,
                         batch,
                         "it is unknown here; send again from the oldest unacknowledged batch");
     }
 
-    private static SequenceCheck checkSameEpoch(Deque<Entry> known, BatchHeader batch, long fromOffset) {
+    private static SequenceCheckResult checkSameEpoch(Deque<Entry> known, BatchHeader batch, long fromOffset) {
         for (Entry entry : known) {
             if (entry.lastOffset() >= fromOffset
                     && entry.firstSequence() == batch.baseSequence()
                     && entry.lastSequence() == batch.lastSequence()) {
-                return new SequenceCheck.Duplicate(entry.firstOffset(), entry.lastOffset());
+                return new SequenceCheckResult.Duplicate(entry.firstOffset(), entry.lastOffset());
             }
         }
         int expected = next(known.getLast().lastSequence());
         if (batch.baseSequence() == expected) {
-            return SequenceCheck.NEW;
+            return SequenceCheckResult.NEW;
         }
         boolean isOld = isBefore(batch.baseSequence(), expected) && isBefore(batch.lastSequence(), expected);
         return isOld
@@ -212,8 +212,8 @@ public final class ProducerStates {
                 : refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, batch, "the next sequence is " + expected);
     }
 
-    static SequenceCheck.Refused refused(ErrorCode error, BatchHeader batch, String why) {
-        return new SequenceCheck.Refused(
+    static SequenceCheckResult.Refused refused(ErrorCode error, BatchHeader batch, String why) {
+        return new SequenceCheckResult.Refused(
                 error,
                 "producer " + batch.producerId() + " epoch " + batch.producerEpoch() + " sequences "
                         + batch.baseSequence() + " to " + batch.lastSequence() + ": " + why);

@@ -15,17 +15,18 @@ class RetentionPolicyTest {
     private static final long NOW_MS = 1_700_000_000_000L;
     private static final RetentionConfig ONE_WEEK = new RetentionConfig(WEEK_MS, -1);
 
-    private final List<RetainedSegment> segments = new ArrayList<>();
+    private final List<SegmentRetentionInfo> segments = new ArrayList<>();
 
     /** A segment of ten records, which has this newest timestamp and was written to at this time, both so long ago. */
     private void segment(long sizeBytes, long timestampAgoMs, long appendAgoMs) {
         long base = segments.size() * 10L;
-        segments.add(new RetainedSegment(base, base + 10, sizeBytes, NOW_MS - timestampAgoMs, NOW_MS - appendAgoMs));
+        segments.add(
+                new SegmentRetentionInfo(base, base + 10, sizeBytes, NOW_MS - timestampAgoMs, NOW_MS - appendAgoMs));
     }
 
     private void emptyActive() {
         long base = segments.size() * 10L;
-        segments.add(new RetainedSegment(base, base, 0, -1, NOW_MS));
+        segments.add(new SegmentRetentionInfo(base, base, 0, -1, NOW_MS));
     }
 
     private long start(RetentionConfig retention, long highWatermark) {
@@ -121,8 +122,8 @@ class RetentionPolicyTest {
 
     @Test
     void aSegmentWithoutAnyTimestampAgesFromItsLastAppend() {
-        segments.add(new RetainedSegment(0, 10, 100, -1, NOW_MS - WEEK_MS));
-        segments.add(new RetainedSegment(10, 20, 100, -1, NOW_MS - WEEK_MS + 1));
+        segments.add(new SegmentRetentionInfo(0, 10, 100, -1, NOW_MS - WEEK_MS));
+        segments.add(new SegmentRetentionInfo(10, 20, 100, -1, NOW_MS - WEEK_MS + 1));
         emptyActive();
         assertThat(start(ONE_WEEK, 20)).isEqualTo(10);
     }
@@ -173,11 +174,12 @@ class RetentionPolicyTest {
             long start = start(retention, highWatermark);
             assertThat(start % 10).as("seed " + seed).isZero();
             assertThat(start).as("seed " + seed).isLessThanOrEqualTo(highWatermark);
-            List<RetainedSegment> kept = segments.stream()
+            List<SegmentRetentionInfo> kept = segments.stream()
                     .filter(segment -> segment.baseOffset() >= start)
                     .toList();
-            long keptBytes = kept.stream().mapToLong(RetainedSegment::sizeBytes).sum();
-            for (RetainedSegment gone : segments.subList(0, segments.size() - kept.size())) {
+            long keptBytes =
+                    kept.stream().mapToLong(SegmentRetentionInfo::sizeBytes).sum();
+            for (SegmentRetentionInfo gone : segments.subList(0, segments.size() - kept.size())) {
                 boolean isYoung = NOW_MS - gone.maxTimestampMs() < retention.ms()
                         && NOW_MS - gone.lastAppendMs() < retention.ms();
                 assertThat((retention.ms() >= 0 && !isYoung)

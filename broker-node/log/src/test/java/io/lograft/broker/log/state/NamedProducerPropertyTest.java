@@ -3,7 +3,7 @@ package io.lograft.broker.log.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.produce.BatchAck;
-import io.lograft.client.core.produce.NamedProducerFailures;
+import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
 import io.lograft.client.core.produce.PartitionSenderConfig;
@@ -143,14 +143,14 @@ final class NamedProducerPropertyTest {
             copy.assign(log.size(), 0);
             BatchHeader header = copy.header();
             switch (states.check(header, sent.sent())) {
-                case SequenceCheck.New isNew -> {
+                case SequenceCheckResult.New isNew -> {
                     append(header, copy);
                     states.noteFirst(header, sent.sent());
                     wait(session, batch, header.baseOffset(), header.lastOffset(), false);
                 }
-                case SequenceCheck.Duplicate duplicate ->
+                case SequenceCheckResult.Duplicate duplicate ->
                     wait(session, batch, duplicate.firstOffset(), duplicate.lastOffset(), true);
-                case SequenceCheck.Refused refused -> {
+                case SequenceCheckResult.Refused refused -> {
                     if (session != null) {
                         session.refused(batch, new Failure(refused.code(), refused.message()));
                     }
@@ -192,7 +192,7 @@ final class NamedProducerPropertyTest {
             int fromSnapshot = random.nextInt(batches.size() + 1);
             batches.subList(0, fromSnapshot).forEach(header -> states.appended(header, 0));
             ProducerStates restored = new ProducerStates();
-            ProducerSnapshot.decode(ProducerSnapshot.encode(states.entries()))
+            ProducerSnapshotCodec.decode(ProducerSnapshotCodec.encode(states.entries()))
                     .orElseThrow()
                     .forEach(restored::restore);
             states = restored;
@@ -378,7 +378,7 @@ final class NamedProducerPropertyTest {
 
         @Override
         public void failed(Failure failure) {
-            assertThat(NamedProducerFailures.blocksLaterRecords(failure.code()))
+            assertThat(NamedProducerFailureTracker.blocksLaterRecords(failure.code()))
                     .as("may be sent again: " + failure)
                     .isTrue();
         }

@@ -33,7 +33,7 @@ final class NamedProducerSequenceCheckerTest {
                 count);
     }
 
-    private SequenceCheck check(long sequence, int count) {
+    private SequenceCheckResult check(long sequence, int count) {
         return states.check(batch(sequence, count, 0));
     }
 
@@ -44,15 +44,15 @@ final class NamedProducerSequenceCheckerTest {
     /** Appends what a leader finds to be new, and takes note of it as a leader does. */
     private void append(long sequence, int count, long offset, SentSequences sent) {
         BatchHeader batch = batch(sequence, count, offset);
-        assertThat(states.check(batch, sent)).isInstanceOf(SequenceCheck.New.class);
+        assertThat(states.check(batch, sent)).isInstanceOf(SequenceCheckResult.New.class);
         states.appended(batch, 1_000);
         states.noteFirst(batch, sent);
     }
 
-    private static void assertRefused(SequenceCheck check, ErrorCode code, String part) {
-        assertThat(check).isInstanceOf(SequenceCheck.Refused.class);
-        assertThat(((SequenceCheck.Refused) check).code()).isEqualTo(code);
-        assertThat(((SequenceCheck.Refused) check).message()).contains(part);
+    private static void assertRefused(SequenceCheckResult check, ErrorCode code, String part) {
+        assertThat(check).isInstanceOf(SequenceCheckResult.Refused.class);
+        assertThat(((SequenceCheckResult.Refused) check).code()).isEqualTo(code);
+        assertThat(((SequenceCheckResult.Refused) check).message()).contains(part);
     }
 
     @Test
@@ -66,10 +66,10 @@ final class NamedProducerSequenceCheckerTest {
     void anyPartOfARememberedBatchIsADuplicateAtItsPlace() {
         append(70, 4, 10);
         append(80, 2, 14);
-        assertThat(check(70, 4)).isEqualTo(new SequenceCheck.Duplicate(10, 13));
-        assertThat(check(71, 2)).isEqualTo(new SequenceCheck.Duplicate(11, 12));
-        assertThat(check(73, 1)).isEqualTo(new SequenceCheck.Duplicate(13, 13));
-        assertThat(check(81, 1)).isEqualTo(new SequenceCheck.Duplicate(15, 15));
+        assertThat(check(70, 4)).isEqualTo(new SequenceCheckResult.Duplicate(10, 13));
+        assertThat(check(71, 2)).isEqualTo(new SequenceCheckResult.Duplicate(11, 12));
+        assertThat(check(73, 1)).isEqualTo(new SequenceCheckResult.Duplicate(13, 13));
+        assertThat(check(81, 1)).isEqualTo(new SequenceCheckResult.Duplicate(15, 15));
     }
 
     @Test
@@ -77,8 +77,8 @@ final class NamedProducerSequenceCheckerTest {
         for (int i = 0; i < ProducerStates.BATCHES_KEPT + 1; i++) {
             append(10 * i + 1, 2, 100 + 2 * i);
         }
-        assertThat(check(11, 2)).isEqualTo(new SequenceCheck.Duplicate(102, 103));
-        assertThat(check(1, 2)).isEqualTo(new SequenceCheck.Duplicate(-1, 111));
+        assertThat(check(11, 2)).isEqualTo(new SequenceCheckResult.Duplicate(102, 103));
+        assertThat(check(1, 2)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 111));
     }
 
     @Test
@@ -102,22 +102,22 @@ final class NamedProducerSequenceCheckerTest {
         long border = 1L << 31;
         append(border - 2, 2, 10);
         append(border, 2, 12);
-        assertThat(check(border - 1, 1)).isEqualTo(new SequenceCheck.Duplicate(11, 11));
-        assertThat(check(border + 1, 1)).isEqualTo(new SequenceCheck.Duplicate(13, 13));
+        assertThat(check(border - 1, 1)).isEqualTo(new SequenceCheckResult.Duplicate(11, 11));
+        assertThat(check(border + 1, 1)).isEqualTo(new SequenceCheckResult.Duplicate(13, 13));
         append(NamedProducerId.SEQUENCE_MAX, 1, 14);
     }
 
     @Test
     void whereTheSequenceSentBeforeIsMissingNothingIsAppended() {
         append(70, 3, 10, new SentSequences(0, 0));
-        SequenceCheck check = states.check(batch(80, 1, 0), new SentSequences(0, 75));
+        SequenceCheckResult check = states.check(batch(80, 1, 0), new SentSequences(0, 75));
         assertRefused(check, ErrorCode.LOG_TRUNCATED, "sequence 75, which was sent before 80, is not in the log");
         append(80, 1, 13, new SentSequences(0, 72));
     }
 
     @Test
     void aProducerThatIsNotKnownGoesOnOnlyIfItKnowsThat() {
-        SequenceCheck check = states.check(batch(80, 1, 0), new SentSequences(0, 72));
+        SequenceCheckResult check = states.check(batch(80, 1, 0), new SentSequences(0, 72));
         assertRefused(check, ErrorCode.UNKNOWN_PRODUCER, "it sent sequence 72 before");
         append(80, 1, 13, new SentSequences(0, 0));
     }
@@ -129,11 +129,11 @@ final class NamedProducerSequenceCheckerTest {
         append(19, 4, 11, new SentSequences(10, 5));
         append(30, 1, 15);
         assertThat(states.check(batch(19, 4, 0), new SentSequences(10, 5)))
-                .isEqualTo(new SequenceCheck.Duplicate(11, 14));
-        assertThat(check(21, 2)).isEqualTo(new SequenceCheck.Duplicate(13, 14));
+                .isEqualTo(new SequenceCheckResult.Duplicate(11, 14));
+        assertThat(check(21, 2)).isEqualTo(new SequenceCheckResult.Duplicate(13, 14));
         assertThat(states.check(batch(19, 2, 0), new SentSequences(10, 0)))
-                .isEqualTo(new SequenceCheck.Duplicate(-1, 15));
-        assertThat(check(10, 1)).isEqualTo(new SequenceCheck.Duplicate(-1, 15));
+                .isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
+        assertThat(check(10, 1)).isEqualTo(new SequenceCheckResult.Duplicate(-1, 15));
         assertRefused(check(7, 1), ErrorCode.OUT_OF_ORDER_SEQUENCE, "not all new");
         assertRefused(
                 states.check(batch(29, 2, 0), new SentSequences(22, 21)),
@@ -145,14 +145,16 @@ final class NamedProducerSequenceCheckerTest {
     void anotherReplicaKnowsTheLastSequencesAndTakesWhatIsBelowForWritten() {
         append(5, 1, 10);
         append(19, 4, 11, new SentSequences(10, 5));
-        ProducerStates follower = ProducerStates.of(ProducerSnapshot.decode(ProducerSnapshot.encode(states.entries()))
-                .orElseThrow());
+        ProducerStates follower =
+                ProducerStates.of(ProducerSnapshotCodec.decode(ProducerSnapshotCodec.encode(states.entries()))
+                        .orElseThrow());
 
-        assertThat(follower.check(batch(10, 1, 0))).isEqualTo(new SequenceCheck.Duplicate(-1, 14));
-        assertThat(follower.check(batch(21, 2, 0))).isEqualTo(new SequenceCheck.Duplicate(13, 14));
+        assertThat(follower.check(batch(10, 1, 0))).isEqualTo(new SequenceCheckResult.Duplicate(-1, 14));
+        assertThat(follower.check(batch(21, 2, 0))).isEqualTo(new SequenceCheckResult.Duplicate(13, 14));
         assertThat(follower.check(batch(23, 2, 0), new SentSequences(22, 21)))
-                .isInstanceOf(SequenceCheck.Refused.class);
-        assertThat(follower.check(batch(30, 2, 0), new SentSequences(25, 22))).isInstanceOf(SequenceCheck.New.class);
+                .isInstanceOf(SequenceCheckResult.Refused.class);
+        assertThat(follower.check(batch(30, 2, 0), new SentSequences(25, 22)))
+                .isInstanceOf(SequenceCheckResult.New.class);
     }
 
     @Test
@@ -174,13 +176,13 @@ final class NamedProducerSequenceCheckerTest {
     void usersContinueTheSequencesOfTheNameAloneAndThenDoNotAffectEachOther() {
         append(5, 1, 10);
         SentSequences sent = SentSequences.NONE.sentAs(ID);
-        assertThat(states.check(ofUser("alice", 5, 0), sent)).isEqualTo(new SequenceCheck.Duplicate(10, 10));
+        assertThat(states.check(ofUser("alice", 5, 0), sent)).isEqualTo(new SequenceCheckResult.Duplicate(10, 10));
 
         states.appended(ofUser("bob", 1_000_000, 11), 1_000);
 
         assertThat(states.check(ofUser("alice", 6, 0), new SentSequences(0, 5).sentAs(ID)))
-                .isEqualTo(SequenceCheck.NEW);
-        assertThat(states.check(ofUser("bob", 6, 0), sent)).isInstanceOf(SequenceCheck.Duplicate.class);
+                .isEqualTo(SequenceCheckResult.NEW);
+        assertThat(states.check(ofUser("bob", 6, 0), sent)).isInstanceOf(SequenceCheckResult.Duplicate.class);
     }
 
     private static BatchHeader ofUser(String user, int sequence, long offset) {

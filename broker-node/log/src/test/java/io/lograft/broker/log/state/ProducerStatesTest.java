@@ -19,27 +19,27 @@ final class ProducerStatesTest {
         return new BatchHeader(baseOffset, size, 1, 0, (short) 0, count - 1, 5, 5, ID, (short) epoch, sequence, count);
     }
 
-    private SequenceCheck check(int epoch, int sequence, int count) {
+    private SequenceCheckResult check(int epoch, int sequence, int count) {
         return states.check(batch(epoch, sequence, count, 0));
     }
 
     private void append(int epoch, int sequence, int count, long offset) {
         BatchHeader batch = batch(epoch, sequence, count, offset);
-        assertThat(states.check(batch)).isInstanceOf(SequenceCheck.New.class);
+        assertThat(states.check(batch)).isInstanceOf(SequenceCheckResult.New.class);
         states.appended(batch, 1000);
     }
 
-    private static void assertRefused(SequenceCheck check, ErrorCode code) {
-        assertThat(check).isInstanceOf(SequenceCheck.Refused.class);
-        assertThat(((SequenceCheck.Refused) check).code()).isEqualTo(code);
-        assertThat(((SequenceCheck.Refused) check).message()).contains("producer 44");
+    private static void assertRefused(SequenceCheckResult check, ErrorCode code) {
+        assertThat(check).isInstanceOf(SequenceCheckResult.Refused.class);
+        assertThat(((SequenceCheckResult.Refused) check).code()).isEqualTo(code);
+        assertThat(((SequenceCheckResult.Refused) check).message()).contains("producer 44");
     }
 
     @Test
     void batchesWithoutAProducerAreNeverDuplicates() {
         BatchHeader plain = new BatchHeader(0, 70, 1, 0, (short) 0, 0, 5, 5, -1, (short) -1, -1, 1);
         states.appended(plain, 1000);
-        assertThat(states.check(plain)).isInstanceOf(SequenceCheck.New.class);
+        assertThat(states.check(plain)).isInstanceOf(SequenceCheckResult.New.class);
         assertThat(states.count()).isZero();
     }
 
@@ -55,15 +55,16 @@ final class ProducerStatesTest {
         for (int sequence = 0; sequence < 3; sequence++) {
             append(0, sequence, 1, sequence);
         }
-        IntFunction<SequenceCheck> renamed = sequence -> states.check(batch(0, sequence, 1, 0), SentSequences.NONE, 3);
+        IntFunction<SequenceCheckResult> renamed =
+                sequence -> states.check(batch(0, sequence, 1, 0), SentSequences.NONE, 3);
 
         assertRefused(renamed.apply(1), ErrorCode.UNKNOWN_PRODUCER);
         assertRefused(renamed.apply(3), ErrorCode.UNKNOWN_PRODUCER);
-        assertThat(renamed.apply(0)).isEqualTo(SequenceCheck.NEW);
+        assertThat(renamed.apply(0)).isEqualTo(SequenceCheckResult.NEW);
         states.appended(batch(0, 0, 1, 3), 1000);
 
-        assertThat(renamed.apply(0)).isEqualTo(new SequenceCheck.Duplicate(3, 3));
-        assertThat(renamed.apply(1)).isEqualTo(SequenceCheck.NEW);
+        assertThat(renamed.apply(0)).isEqualTo(new SequenceCheckResult.Duplicate(3, 3));
+        assertThat(renamed.apply(1)).isEqualTo(SequenceCheckResult.NEW);
         assertRefused(renamed.apply(2), ErrorCode.OUT_OF_ORDER_SEQUENCE);
     }
 
@@ -73,7 +74,7 @@ final class ProducerStatesTest {
             append(0, i * 2, 2, 100 + i * 10);
         }
         for (int i = 1; i < 6; i++) {
-            assertThat(check(0, i * 2, 2)).isEqualTo(new SequenceCheck.Duplicate(100 + i * 10, 101 + i * 10));
+            assertThat(check(0, i * 2, 2)).isEqualTo(new SequenceCheckResult.Duplicate(100 + i * 10, 101 + i * 10));
         }
         assertRefused(check(0, 0, 2), ErrorCode.DUPLICATE_SEQUENCE);
         assertRefused(check(0, 10, 1), ErrorCode.DUPLICATE_SEQUENCE);
@@ -88,14 +89,14 @@ final class ProducerStatesTest {
         append(2, 0, 2, 5);
         assertRefused(check(1, 0, 2), ErrorCode.PRODUCER_FENCED);
         assertRefused(check(1, 2, 1), ErrorCode.PRODUCER_FENCED);
-        assertThat(check(2, 0, 2)).isEqualTo(new SequenceCheck.Duplicate(5, 6));
+        assertThat(check(2, 0, 2)).isEqualTo(new SequenceCheckResult.Duplicate(5, 6));
     }
 
     @Test
     void sequencesWrapFromTheGreatestIntToZero() {
         states.restore(new ProducerStates.Entry(ID, (short) 0, Integer.MAX_VALUE - 3, Integer.MAX_VALUE - 2, 9, 1));
         append(0, Integer.MAX_VALUE - 1, 4, 10);
-        assertThat(check(0, Integer.MAX_VALUE - 1, 4)).isEqualTo(new SequenceCheck.Duplicate(10, 13));
+        assertThat(check(0, Integer.MAX_VALUE - 1, 4)).isEqualTo(new SequenceCheckResult.Duplicate(10, 13));
         append(0, 2, 1, 14);
         assertRefused(check(0, Integer.MAX_VALUE - 9, 2), ErrorCode.DUPLICATE_SEQUENCE);
         assertRefused(check(0, 4, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE);
@@ -116,8 +117,8 @@ final class ProducerStatesTest {
         for (int i = 0; i < 7; i++) {
             append(3, i * 2, 2, 100 + i * 10);
         }
-        byte[] bytes = ProducerSnapshot.encode(states.entries());
-        List<ProducerStates.Entry> decoded = ProducerSnapshot.decode(bytes).orElseThrow();
+        byte[] bytes = ProducerSnapshotCodec.encode(states.entries());
+        List<ProducerStates.Entry> decoded = ProducerSnapshotCodec.decode(bytes).orElseThrow();
         ProducerStates restored = new ProducerStates();
         decoded.forEach(restored::restore);
         assertThat(restored.entries()).isEqualTo(states.entries()).hasSize(5);
@@ -130,13 +131,13 @@ final class ProducerStatesTest {
             append(0, 3 + 2 * i, 2, 200 + 2 * i);
         }
         ProducerStates begun = ProducerStates.of(states.entriesBelow(200));
-        assertThat(begun.check(batch(0, 3, 2, 0))).isEqualTo(SequenceCheck.NEW);
+        assertThat(begun.check(batch(0, 3, 2, 0))).isEqualTo(SequenceCheckResult.NEW);
         assertRefused(begun.check(batch(0, 5, 2, 0)), ErrorCode.OUT_OF_ORDER_SEQUENCE);
         assertRefused(begun.check(batch(0, 0, 3, 0)), ErrorCode.DUPLICATE_SEQUENCE);
 
         ProducerStates within = ProducerStates.of(states.entriesBelow(204));
-        assertThat(within.check(batch(0, 5, 2, 0))).isEqualTo(new SequenceCheck.Duplicate(202, 203));
-        assertThat(within.check(batch(0, 7, 2, 0))).isEqualTo(SequenceCheck.NEW);
+        assertThat(within.check(batch(0, 5, 2, 0))).isEqualTo(new SequenceCheckResult.Duplicate(202, 203));
+        assertThat(within.check(batch(0, 7, 2, 0))).isEqualTo(SequenceCheckResult.NEW);
     }
 
     @Test
@@ -148,12 +149,12 @@ final class ProducerStatesTest {
     @Test
     void aDamagedSnapshotIsTold() {
         append(3, 0, 2, 100);
-        byte[] bytes = ProducerSnapshot.encode(states.entries());
+        byte[] bytes = ProducerSnapshotCodec.encode(states.entries());
         for (int i = 0; i < bytes.length; i++) {
             byte[] flipped = bytes.clone();
             flipped[i] ^= 4;
-            assertThat(ProducerSnapshot.decode(flipped)).as("byte %d", i).isEmpty();
-            assertThat(ProducerSnapshot.decode(java.util.Arrays.copyOf(bytes, i)))
+            assertThat(ProducerSnapshotCodec.decode(flipped)).as("byte %d", i).isEmpty();
+            assertThat(ProducerSnapshotCodec.decode(java.util.Arrays.copyOf(bytes, i)))
                     .isEmpty();
         }
     }

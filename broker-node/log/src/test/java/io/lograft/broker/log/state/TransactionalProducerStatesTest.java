@@ -39,8 +39,8 @@ final class TransactionalProducerStatesTest {
         assertThat(states.controlAppended(marker, 0, nowMs)).isEmpty();
     }
 
-    private static ErrorCode error(SequenceCheck check) {
-        return ((SequenceCheck.Refused) check).code();
+    private static ErrorCode error(SequenceCheckResult check) {
+        return ((SequenceCheckResult.Refused) check).code();
     }
 
     @Test
@@ -49,7 +49,7 @@ final class TransactionalProducerStatesTest {
         end(ID, 1, 3, 10);
         assertThat(error(states.check(batch(0, 1)))).isEqualTo(ErrorCode.PRODUCER_FENCED);
         assertThat(states.check(batch(1, 0), SentSequences.EPOCH_PER_TRANSACTION))
-                .isEqualTo(SequenceCheck.NEW);
+                .isEqualTo(SequenceCheckResult.NEW);
         assertThat(error(states.check(batch(1, 1), SentSequences.EPOCH_PER_TRANSACTION)))
                 .isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE);
     }
@@ -59,17 +59,17 @@ final class TransactionalProducerStatesTest {
         end(ID, 2, 0, 10);
         assertThat(states.lastOf(ID)).isEmpty();
         assertThat(error(states.check(batch(2, 9)))).isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
-        assertThat(states.check(batch(2, 9), SentSequences.OLDEST_PENDING)).isEqualTo(SequenceCheck.NEW);
+        assertThat(states.check(batch(2, 9), SentSequences.OLDEST_PENDING)).isEqualTo(SequenceCheckResult.NEW);
         append(ID, 2, 9, 10);
         end(ID, 2, 1, 10);
-        assertThat(states.check(batch(2, 9))).isEqualTo(new SequenceCheck.Duplicate(1, 1));
-        assertThat(states.check(batch(2, 10))).isEqualTo(SequenceCheck.NEW);
+        assertThat(states.check(batch(2, 9))).isEqualTo(new SequenceCheckResult.Duplicate(1, 1));
+        assertThat(states.check(batch(2, 10))).isEqualTo(SequenceCheckResult.NEW);
     }
 
     @Test
     void aPlainBatchIsRefusedWithinATransaction() {
         append(ID, 0, 0, 10);
-        assertThat(states.check(batch(ID, 0, 1, 0))).isInstanceOf(SequenceCheck.Refused.class);
+        assertThat(states.check(batch(ID, 0, 1, 0))).isInstanceOf(SequenceCheckResult.Refused.class);
     }
 
     @Test
@@ -79,8 +79,9 @@ final class TransactionalProducerStatesTest {
         end(ID, 0, 2, 25);
         append(ID, 0, 1, 30);
         append(ID, 0, 2, 40);
-        ProducerStates restored = ProducerStates.of(ProducerSnapshot.decode(ProducerSnapshot.encode(states.entries()))
-                .orElseThrow());
+        ProducerStates restored =
+                ProducerStates.of(ProducerSnapshotCodec.decode(ProducerSnapshotCodec.encode(states.entries()))
+                        .orElseThrow());
         assertThat(restored.status(1)).isEqualTo(new ProducerStatus(1, (short) 4, -1, 10, 6, -1, -1));
         assertThat(restored.openTransactions()).containsExactly(new ProducerStatus(ID, (short) 0, 2, 40, 2, 3, 30));
     }
@@ -106,7 +107,7 @@ final class TransactionalProducerStatesTest {
             end(id, 1, 0, id);
             assertThat(states.lastStableOffset(nextOffset)).isEqualTo(nextOffset);
         }
-        assertThat(ProducerSnapshot.encode(states.entries())).hasSize(10 + 46 * count);
+        assertThat(ProducerSnapshotCodec.encode(states.entries())).hasSize(10 + 46 * count);
         for (int expired = 1; expired <= count; expired++) {
             states.expire(expired);
             assertThat(states.count()).isEqualTo(count - expired);

@@ -4,8 +4,8 @@ import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.queue.QueueAdminCommand;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.transport.LeaderLookupResult;
 import io.lograft.broker.transport.PeerCalls;
@@ -37,9 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends a mirror's requests to the brokers of this cluster over gRPC. Implements {@link MirrorPeers}. */
+/** Sends a mirror's requests to the brokers of this cluster over gRPC. Implements {@link MirrorTargetClusterClient}. */
 public record GrpcMirrorPeers(GroupCoordinatorService groups, QueueOperations queues, PeerCalls peers)
-        implements MirrorPeers {
+        implements MirrorTargetClusterClient {
     private static final long REPORT_MS = 2_000;
     private static final long GROUP_MS = 10_000;
     private static final long VERIFY_MS = 60_000;
@@ -78,7 +78,7 @@ public record GrpcMirrorPeers(GroupCoordinatorService groups, QueueOperations qu
     }
 
     @Override
-    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceCluster.Position> offsets) {
+    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets) {
         CommitOffsetsRequest.Builder commit =
                 CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
         offsets.forEach((partition, position) -> commit.addOffsets(CommittedOffset.newBuilder()
@@ -119,7 +119,7 @@ public record GrpcMirrorPeers(GroupCoordinatorService groups, QueueOperations qu
 
     @Override
     public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
-        return queues.command(queue, partition, new QueueAdminCommand.Describe())
+        return queues.command(queue, partition, new QueuePartitionAdminOperation.Describe())
                 .thenApply(report -> {
                     if (report.error() != ErrorCode.NONE) {
                         throw new RequestFailedException(report.error(), report.message());

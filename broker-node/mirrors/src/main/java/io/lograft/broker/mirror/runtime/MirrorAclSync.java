@@ -7,7 +7,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorAclChangePlanner;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirroredAcls;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -47,12 +47,12 @@ record MirrorAclSync(
 
     /** Changes nothing yet, and fails if the entries cannot be copied safely. */
     static CompletableFuture<MirrorAclSync> read(
-            MirrorContext context, Mirror mirror, SourceCluster source, FollowedAccess.Scope scope) {
+            MirrorContext context, Mirror mirror, SourceClusterClient source, FollowedAccess.Scope scope) {
         return fetch(context, mirror, source, scope).thenCompose(MirrorAclSync::checked);
     }
 
     private static CompletableFuture<MirrorAclSync> fetch(
-            MirrorContext context, Mirror mirror, SourceCluster source, FollowedAccess.Scope scope) {
+            MirrorContext context, Mirror mirror, SourceClusterClient source, FollowedAccess.Scope scope) {
         return source.view(List.of())
                 .thenApply(view -> view.checkedFor(mirror).anyBroker())
                 .thenCompose(broker -> switch (scope) {
@@ -64,7 +64,7 @@ record MirrorAclSync(
                 });
     }
 
-    private static MirrorAclSync ofAcls(MirrorContext context, Mirror mirror, SourceCluster.Acls all) {
+    private static MirrorAclSync ofAcls(MirrorContext context, Mirror mirror, SourceClusterClient.Acls all) {
         ClusterImage image = context.image();
         FollowedAccess.Scope scope = FollowedAccess.Scope.ACLS;
         FollowedAccess followed =

@@ -5,8 +5,8 @@ import io.lograft.broker.mirror.MirrorChangeOverCore;
 import io.lograft.broker.mirror.MirrorChangeOverEffect;
 import io.lograft.broker.mirror.MirrorChangeOverEvent;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.MirrorOffsetSyncKind;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
@@ -80,7 +80,7 @@ final class MirrorChangeOverRunner implements MirrorLoop.Work {
     private void carryOut(MirrorChangeOverEffect effect) {
         switch (effect) {
             case MirrorChangeOverEffect.SyncTopics sync -> deliverResult(syncTopics());
-            case MirrorChangeOverEffect.CollectProgress survey -> deliverResult(collectProgress());
+            case MirrorChangeOverEffect.CollectProgress progress -> deliverResult(collectProgress());
             case MirrorChangeOverEffect.ReadAccess read ->
                 deliverResult(atSource(read.topics()).access());
             case MirrorChangeOverEffect.SetReadOnly set -> {
@@ -136,7 +136,7 @@ final class MirrorChangeOverRunner implements MirrorLoop.Work {
     }
 
     private CompletableFuture<MirrorChangeOverEvent> syncTopics() {
-        SourceCluster source = loop.source();
+        SourceClusterClient source = loop.source();
         return source.view()
                 .thenCompose(view -> MirrorTopicSync.read(context, mirror, source, view))
                 .thenCompose(sync -> sync.apply().thenApply(sync::outcome));
@@ -145,9 +145,9 @@ final class MirrorChangeOverRunner implements MirrorLoop.Work {
     private CompletableFuture<MirrorChangeOverEvent> collectProgress() {
         return MirrorStatusSnapshot.of(context, mirror.name())
                 .thenApplyAsync(
-                        survey -> {
-                            latestStatus = Optional.of(survey);
-                            return new MirrorChangeOverEvent.ProgressCollected(survey.copies(), survey.isCurrent());
+                        progress -> {
+                            latestStatus = Optional.of(progress);
+                            return new MirrorChangeOverEvent.ProgressCollected(progress.copies(), progress.isCurrent());
                         },
                         loop);
     }
@@ -162,7 +162,7 @@ final class MirrorChangeOverRunner implements MirrorLoop.Work {
     }
 
     private CompletableFuture<MirrorChangeOverEvent> copyOffsets(Set<String> topics, List<String> earlierNotes) {
-        MirrorOffsetSync sync = new MirrorOffsetSync(context, mirror, loop, MirrorOffsetSyncKind.LAST);
+        MirrorOffsetSync sync = new MirrorOffsetSync(context, mirror, loop, MirrorOffsetSyncPhase.LAST);
         return sync.read(topics::contains)
                 .thenCompose(
                         read -> sync.commitReached(latestStatus.orElseThrow().copies()))

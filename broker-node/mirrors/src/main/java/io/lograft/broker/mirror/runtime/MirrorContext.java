@@ -17,10 +17,10 @@ import java.util.function.LongSupplier;
  * to. Thread-safe.
  */
 public record MirrorContext(
-        MirrorSourceConnector sources,
-        MirrorMetadataClient metadata,
+        MirrorSourceClientFactory sources,
+        MirrorTargetMetadataClient metadata,
         MirrorTargetLogs logs,
-        MirrorPeers peers,
+        MirrorTargetClusterClient peers,
         MirrorTargetAccessControl access,
         Settings settings,
         Clock clock,

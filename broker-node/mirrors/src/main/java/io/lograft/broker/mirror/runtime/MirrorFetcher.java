@@ -7,7 +7,7 @@ import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.MirrorFetchSizer;
 import io.lograft.broker.mirror.MirrorPartitionCore;
 import io.lograft.broker.mirror.MirrorPartitionEvent;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
@@ -284,7 +284,8 @@ final class MirrorFetcher implements MirrorLoop.Work {
     }
 
     private void fetch(int broker, List<MirrorPartitionRuntime> fetching, int waitMs, int bytesMax) {
-        List<SourceCluster.Read> reads = fetching.stream().map(this::nextRead).toList();
+        List<SourceClusterClient.Read> reads =
+                fetching.stream().map(this::nextRead).toList();
         fetching.forEach(copy -> copy.on(new MirrorPartitionEvent.ReadSent()));
         var unused = loop.source()
                 .fetch(broker, reads, waitMs, bytesMax)
@@ -300,10 +301,10 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 }));
     }
 
-    private SourceCluster.Read nextRead(MirrorPartitionRuntime copy) {
+    private SourceClusterClient.Read nextRead(MirrorPartitionRuntime copy) {
         MirrorPartitionCore.FetchPosition position = copy.core().nextRead().orElseThrow();
         TopicLink link = image.mirrors().link(copy.key().id().topic()).orElseThrow();
-        return new SourceCluster.Read(
+        return new SourceClusterClient.Read(
                 copy.key().name(),
                 link.origin().topicId(),
                 copy.leader().epoch(),
@@ -311,17 +312,17 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 position.lastEpoch());
     }
 
-    private void onFetchResult(MirrorPartitionRuntime copy, MirrorFetchResult answer) {
-        copy.onFetchResult(answer);
-        if (answer instanceof MirrorFetchResult.Records records) {
+    private void onFetchResult(MirrorPartitionRuntime copy, MirrorFetchResult response) {
+        copy.onFetchResult(response);
+        if (response instanceof MirrorFetchResult.Records records) {
             if (rate > 0) {
                 long pauseNs = throttle.moved(records.bytes().remaining(), TimeUnit.MILLISECONDS.toNanos(nowMs()));
                 heldUntilMs = nowMs() + TimeUnit.NANOSECONDS.toMillis(pauseNs);
             }
             return;
         }
-        isViewStale |= !(answer instanceof MirrorFetchResult.Throttled);
-        if (answer instanceof MirrorFetchResult.Unavailable(String reason)) {
+        isViewStale |= !(response instanceof MirrorFetchResult.Throttled);
+        if (response instanceof MirrorFetchResult.Unavailable(String reason)) {
             // Another cluster may answer at this address next, so nothing is read before a new view.
             copy.unroute(reason);
         }

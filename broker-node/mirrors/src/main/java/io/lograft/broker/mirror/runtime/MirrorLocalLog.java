@@ -5,8 +5,8 @@ import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.mirror.MirrorLocalLogTail;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.OffsetPreservingAppender;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.model.ErrorCode;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Reads and appends to the local replica of a mirrored partition while this broker leads it. Callable from any thread;
  * reads may block.
  */
-record MirrorLocalLog(PartitionRuntime replica, ReplicaReadView view) {
+record MirrorLocalLog(ReplicaRuntime replica, ReplicaReadBounds view) {
     private static final long COMMIT_MS_MAX = 30_000;
     private static final long DOWNLOAD_MS_MAX = 30_000;
     private static final int READ_BYTES = 1 << 20;

@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * The event loop of a mirror's thread, with a task queue and a connection to the source cluster. It is not an
- * {@code EventLoop}, because Kafka's network client needs its owner to wait inside {@link SourceCluster#poll}. Only
- * {@link #run} blocks, so the simulator calls {@link #turn} instead. Owned by: its thread, except for the methods
+ * {@code EventLoop}, because Kafka's network client needs its owner to wait inside {@link SourceClusterClient#poll}.
+ * Only {@link #run} blocks, so the simulator calls {@link #turn} instead. Owned by: its thread, except for the methods
  * marked "any thread".
  */
 public final class MirrorLoop implements Executor, Runnable {
@@ -27,17 +27,17 @@ public final class MirrorLoop implements Executor, Runnable {
     }
 
     private final String name;
-    private final Supplier<SourceCluster> connector;
+    private final Supplier<SourceClusterClient> connector;
     private final Work work;
     private final Queue<Runnable> mailbox = new ConcurrentLinkedQueue<>();
     private final Semaphore mail = new Semaphore(0);
 
     /** Null while there is no connection. */
-    private volatile SourceCluster source;
+    private volatile SourceClusterClient source;
 
     private volatile boolean isClosed;
 
-    MirrorLoop(String name, Supplier<SourceCluster> connector, Work work) {
+    MirrorLoop(String name, Supplier<SourceClusterClient> connector, Work work) {
         this.name = name;
         this.connector = connector;
         this.work = work;
@@ -52,7 +52,7 @@ public final class MirrorLoop implements Executor, Runnable {
     public void execute(Runnable task) {
         mailbox.add(task);
         mail.release();
-        SourceCluster connected = source;
+        SourceClusterClient connected = source;
         if (connected != null) {
             connected.wakeUp();
         }
@@ -123,7 +123,7 @@ public final class MirrorLoop implements Executor, Runnable {
     }
 
     /** Connects if necessary. Throws {@link RequestFailedException} if the source's file cannot be used. */
-    SourceCluster source() {
+    SourceClusterClient source() {
         if (source == null) {
             source = connector.get();
         }
@@ -136,7 +136,7 @@ public final class MirrorLoop implements Executor, Runnable {
 
     /** The next connection reads the source's file again, which may have a new password. */
     void disconnect() {
-        SourceCluster connected = source;
+        SourceClusterClient connected = source;
         source = null;
         if (connected != null) {
             connected.close();

@@ -2,9 +2,9 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.mirror.FailoverGroupsAtRisk;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.MirrorOffsetSyncKind;
+import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirrorPartitionReport;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
@@ -74,7 +74,7 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
         this.context = context;
         this.mirror = mirror;
         this.loop = context.loop("mirror-upkeep", mirror, this);
-        this.offsetSync = new MirrorOffsetSync(context, mirror, loop, MirrorOffsetSyncKind.REGULAR);
+        this.offsetSync = new MirrorOffsetSync(context, mirror, loop, MirrorOffsetSyncPhase.REGULAR);
         this.topicsAtMs = nowMs();
         this.readAtMs = topicsAtMs;
         this.accessAtMs = topicsAtMs;
@@ -148,7 +148,7 @@ final class MirrorMetadataSyncer implements MirrorLoop.Work {
     private void copyTopics() {
         start(
                 () -> {
-                    SourceCluster source = loop.source();
+                    SourceClusterClient source = loop.source();
                     return source.view()
                             .thenCompose(view -> MirrorTopicSync.read(context, mirror, source, view))
                             .thenCompose(sync -> sync.apply()

@@ -8,12 +8,12 @@ import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorOffsetBarrier;
 import io.lograft.broker.mirror.MirrorOffsetBarrier.Snapshot;
 import io.lograft.broker.mirror.MirrorOffsetCommitPolicy;
-import io.lograft.broker.mirror.MirrorOffsetSyncKind;
+import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
 import io.lograft.broker.mirror.MirrorPartitionReport;
-import io.lograft.broker.mirror.MirrorQueuePlan;
-import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.mirror.SourceCluster.GroupState;
-import io.lograft.broker.mirror.SourceCluster.Position;
+import io.lograft.broker.mirror.MirroredQueueSyncPlan;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.broker.mirror.SourceClusterClient.Position;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.Mirror;
@@ -67,13 +67,13 @@ final class MirrorOffsetSync {
     private final MirrorContext context;
     private final Mirror mirror;
     private final MirrorLoop loop;
-    private final MirrorOffsetSyncKind copy;
+    private final MirrorOffsetSyncPhase copy;
     private final MirrorQueueSync queueSync;
     private final MirrorOffsetCommitPolicy policy = new MirrorOffsetCommitPolicy();
     private final MirrorOffsetBarrier barrier = new MirrorOffsetBarrier();
     private List<String> notesOnSource = List.of();
 
-    MirrorOffsetSync(MirrorContext context, Mirror mirror, MirrorLoop loop, MirrorOffsetSyncKind copy) {
+    MirrorOffsetSync(MirrorContext context, Mirror mirror, MirrorLoop loop, MirrorOffsetSyncPhase copy) {
         this.context = context;
         this.mirror = mirror;
         this.loop = loop;
@@ -83,7 +83,7 @@ final class MirrorOffsetSync {
 
     /** The selected groups of all the source's brokers. */
     static CompletableFuture<SortedMap<String, GroupState>> groups(
-            Mirror mirror, SourceCluster source, SourceClusterMetadata view) {
+            Mirror mirror, SourceClusterClient source, SourceClusterMetadata view) {
         MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
         SortedMap<String, GroupState> groups = new TreeMap<>();
         Map<Integer, Map<String, GroupState>> queues = new TreeMap<>();
@@ -130,7 +130,7 @@ final class MirrorOffsetSync {
 
     /** Reads the groups, and then the ends of the selected topics that are wanted, also of those that are not here yet. */
     CompletableFuture<Void> read(Predicate<String> isWanted) {
-        SourceCluster source = loop.source();
+        SourceClusterClient source = loop.source();
         MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
         long startMs = context.clock().nowMs();
         return source.view(List.of())
@@ -142,7 +142,7 @@ final class MirrorOffsetSync {
                             .filter(topic -> filter.selectsTopic(topic) && isWanted.test(topic.name()))
                             .forEach(topic -> ids.put(topic.name(), topic.id()));
                     return new MirrorSourceTopicAdmin(mirror, source, ids.keySet())
-                            .offsets(view, SourceCluster.Edge.HIGH_WATERMARK)
+                            .offsets(view, SourceClusterClient.Edge.HIGH_WATERMARK)
                             .thenAccept(ends -> {
                                 notesOnSource = notesOn(context, groups);
                                 barrier.add(new Snapshot(startMs, groups, ends, ids));
@@ -158,8 +158,8 @@ final class MirrorOffsetSync {
         List<TopicPartition> behind =
                 barrier.waiting().map(snapshot -> snapshot.behind(copies)).orElse(List.of());
         List<String> notes = new ArrayList<>(notesOnSource);
-        SortedMap<String, MirrorQueuePlan> queues = context.image().supports(Feature.STANDBY_MIRRORS)
-                ? MirrorQueuePlan.all(image, barrier, copies)
+        SortedMap<String, MirroredQueueSyncPlan> queues = context.image().supports(Feature.STANDBY_MIRRORS)
+                ? MirroredQueueSyncPlan.all(image, barrier, copies)
                 : new TreeMap<>();
         SortedMap<String, Supplier<CompletableFuture<Void>>> commits = new TreeMap<>();
         List<String> activeAtSource = new ArrayList<>();
@@ -271,7 +271,7 @@ final class MirrorOffsetSync {
                 .thenApply(refusals -> atRisk);
     }
 
-    /** A queue is never at risk, because {@link MirrorQueuePlan} rewinds it. */
+    /** A queue is never at risk, because {@link MirroredQueueSyncPlan} rewinds it. */
     private static SortedMap<String, GroupState> consumers(Snapshot snapshot) {
         SortedMap<String, GroupState> groups = new TreeMap<>(snapshot.groups());
         groups.values().removeIf(group -> group.kind() != GroupState.Kind.CONSUMERS);

@@ -83,11 +83,11 @@ final class MirrorPartitionRuntime {
         return servedAtMs;
     }
 
-    void onFetchResult(MirrorFetchResult answer) {
-        if (answer.sizeBytes() > 0) {
+    void onFetchResult(MirrorFetchResult response) {
+        if (response.sizeBytes() > 0) {
             servedAtMs = context.clock().nowMs();
         }
-        on(new MirrorPartitionEvent.Fetched(answer));
+        on(new MirrorPartitionEvent.Fetched(response));
     }
 
     SourceClusterMetadata.Leader leader() {

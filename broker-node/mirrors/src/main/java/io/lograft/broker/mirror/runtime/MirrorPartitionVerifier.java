@@ -5,7 +5,7 @@ import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.MirrorRecordComparison;
 import io.lograft.broker.mirror.MirrorSourceBatchFilter;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
@@ -45,7 +45,7 @@ record MirrorPartitionVerifier(MirrorContext context, VerifyMirrorRequest reques
                 .orElseThrow(() -> unknown(ErrorCode.UNKNOWN_PARTITION));
         Optional<MirrorLocalLog> log = context.logs().find(new PartitionId(link.topic(), request.getPartition()));
         if (log.isPresent()) {
-            try (SourceCluster source = context.sources().connect(mirror.source())) {
+            try (SourceClusterClient source = context.sources().connect(mirror.source())) {
                 return compare(mirror, link, log.get(), source);
             }
         }
@@ -58,7 +58,8 @@ record MirrorPartitionVerifier(MirrorContext context, VerifyMirrorRequest reques
                         request.toBuilder().setRelayed(true).build()));
     }
 
-    private VerifyMirrorResponse compare(Mirror mirror, TopicLink link, MirrorLocalLog log, SourceCluster source) {
+    private VerifyMirrorResponse compare(
+            Mirror mirror, TopicLink link, MirrorLocalLog log, SourceClusterClient source) {
         long copied = Math.min(
                 log.view().highWatermark(),
                 link.isReadOnly() ? Long.MAX_VALUE : link.endOffsets().get(request.getPartition()));
@@ -77,8 +78,8 @@ record MirrorPartitionVerifier(MirrorContext context, VerifyMirrorRequest reques
         while (found.getNextOffset() < found.getEndOffset()
                 && found.getDifference().isEmpty()
                 && context.clock().nowMs() < untilMs) {
-            SourceCluster.Read read =
-                    new SourceCluster.Read(name(), link.origin().topicId(), leader.epoch(), found.getNextOffset(), -1);
+            SourceClusterClient.Read read = new SourceClusterClient.Read(
+                    name(), link.origin().topicId(), leader.epoch(), found.getNextOffset(), -1);
             switch (source.await(source.fetch(leader.broker(), List.of(read), FETCH_WAIT_MS, FETCH_BYTES))
                     .get(name())) {
                 case MirrorFetchResult.Records records

@@ -2,8 +2,8 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.MirrorOffsetSyncKind;
-import io.lograft.broker.mirror.MirrorQueuePlan;
+import io.lograft.broker.mirror.MirrorOffsetSyncPhase;
+import io.lograft.broker.mirror.MirroredQueueSyncPlan;
 import io.lograft.model.PartitionId;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,11 +23,11 @@ final class MirrorQueueSync {
     private final MirrorContext context;
     private final String mirror;
     private final Executor loop;
-    private final MirrorOffsetSyncKind copy;
-    private final Map<String, MirrorQueuePlan> copied = new HashMap<>();
+    private final MirrorOffsetSyncPhase copy;
+    private final Map<String, MirroredQueueSyncPlan> copied = new HashMap<>();
     private long renewedAtMs;
 
-    MirrorQueueSync(MirrorContext context, String mirror, Executor loop, MirrorOffsetSyncKind copy) {
+    MirrorQueueSync(MirrorContext context, String mirror, Executor loop, MirrorOffsetSyncPhase copy) {
         this.context = context;
         this.mirror = mirror;
         this.loop = loop;
@@ -36,7 +36,7 @@ final class MirrorQueueSync {
     }
 
     /** Fails with GROUP_NOT_EMPTY if the queue has workers here. */
-    CompletableFuture<Void> copy(String queue, MirrorQueuePlan wanted) {
+    CompletableFuture<Void> copy(String queue, MirroredQueueSyncPlan wanted) {
         if (context.clock().nowMs() - renewedAtMs > RENEWAL_MS) {
             renewedAtMs = context.clock().nowMs();
             copied.clear();
@@ -49,7 +49,7 @@ final class MirrorQueueSync {
         // which could then not be mirrored.
         return context.peers()
                 .prepareQueue(queue)
-                .thenAccept(topics -> MirrorQueuePlan.requireOwnTopics(context.image(), mirror, topics))
+                .thenAccept(topics -> MirroredQueueSyncPlan.requireOwnTopics(context.image(), mirror, topics))
                 .thenCompose(prepared -> context.metadata()
                         .submitAll(
                                 wanted.changeOf(context.image(), queue).stream().toList()))

@@ -3,7 +3,7 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.FollowedAccess;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -126,7 +126,7 @@ public final class MirrorRuntime implements AutoCloseable {
     /** {@code alterAccess} changes ACLs and users in the caller's name. */
     public CreateMirrorResponse create(
             CreateMirrorRequest request, Function<MetadataCommand.AlterAccess, MetadataCommandReply> alterAccess) {
-        return new MirrorCreation(context, request, alterAccess).run();
+        return new CreateMirrorHandler(context, request, alterAccess).run();
     }
 
     /** Describes the named mirror, or all mirrors if the name is empty. */
@@ -212,7 +212,7 @@ public final class MirrorRuntime implements AutoCloseable {
         if (scope == FollowedAccess.Scope.NONE) {
             return scope;
         }
-        try (SourceCluster source = context.sources().connect(mirror.source())) {
+        try (SourceClusterClient source = context.sources().connect(mirror.source())) {
             return source.await(MirrorAclSync.read(context, mirror, source, scope))
                     .scope();
         }

@@ -4,7 +4,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorChangeOverEvent;
 import io.lograft.broker.mirror.MirrorChangeOverEvent.Access;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.service.MirrorLinkSettings;
 import io.lograft.metadata.command.Mirror;
@@ -26,18 +26,19 @@ import java.util.function.BooleanSupplier;
  * Reads the end offsets of topics at a mirror's source, and reads or sets their {@code read.only} setting. Use it on
  * the thread that polls the source.
  */
-record MirrorSourceTopicAdmin(Mirror mirror, SourceCluster source, Collection<String> topics) {
+record MirrorSourceTopicAdmin(Mirror mirror, SourceClusterClient source, Collection<String> topics) {
     private static final String READ_ONLY = TopicSettingTable.READ_ONLY.topicKey();
 
     CompletableFuture<MirrorChangeOverEvent.EndsRead> ends() {
         // In this order, a transaction that begins in between shows as open.
-        return view().thenCompose(view -> offsets(view, SourceCluster.Edge.LAST_STABLE_OFFSET)
-                .thenCompose(stable -> offsets(view, SourceCluster.Edge.HIGH_WATERMARK)
+        return view().thenCompose(view -> offsets(view, SourceClusterClient.Edge.LAST_STABLE_OFFSET)
+                .thenCompose(stable -> offsets(view, SourceClusterClient.Edge.HIGH_WATERMARK)
                         .thenApply(ends -> new MirrorChangeOverEvent.EndsRead(stable, ends))));
     }
 
     /** Fails unless each partition has a leader in the view. */
-    CompletableFuture<SortedMap<TopicPartition, Long>> offsets(SourceClusterMetadata view, SourceCluster.Edge edge) {
+    CompletableFuture<SortedMap<TopicPartition, Long>> offsets(
+            SourceClusterMetadata view, SourceClusterClient.Edge edge) {
         Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
         for (String topic : topics) {
             int count = view.topics().containsKey(topic)
@@ -74,7 +75,7 @@ record MirrorSourceTopicAdmin(Mirror mirror, SourceCluster source, Collection<St
                 }));
     }
 
-    private static Access access(SourceCluster.Settings settings) {
+    private static Access access(SourceClusterClient.Settings settings) {
         if (!settings.refusal().isEmpty()) {
             return Access.UNKNOWN;
         }

@@ -1,16 +1,16 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /** Finds the logs of the mirrored partitions that this broker leads. Safe for use by several threads. */
 public final class MirrorTargetLogs {
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final FetchBatchSource readSource;
 
-    public MirrorTargetLogs(PartitionRegistry partitions, FetchBatchSource readSource) {
+    public MirrorTargetLogs(LocalReplicaRegistry partitions, FetchBatchSource readSource) {
         this.partitions = partitions;
         this.readSource = readSource;
     }

@@ -4,7 +4,7 @@ import io.lograft.broker.mirror.MirrorChangeOverEvent;
 import io.lograft.broker.mirror.MirrorNameFilter;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.MirroredTopicConfig;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.service.MirrorLinkSettings;
 import io.lograft.metadata.command.Feature;
@@ -38,14 +38,14 @@ final class MirrorTopicSync {
 
     /** Reads the topics' settings from the source, and changes nothing yet. */
     static CompletableFuture<MirrorTopicSync> read(
-            MirrorContext context, Mirror mirror, SourceCluster source, SourceClusterMetadata view) {
+            MirrorContext context, Mirror mirror, SourceClusterClient source, SourceClusterMetadata view) {
         MirrorNameFilter filter = new MirrorNameFilter(mirror.selection());
         List<String> names = view.checkedFor(mirror).topics().values().stream()
                 .filter(filter::selectsTopic)
                 .map(SourceClusterMetadata.Topic::name)
                 .toList();
         return source.settings(view.anyBroker(), names).thenApply(settings -> {
-            SortedMap<String, SourceCluster.Settings> selected = new TreeMap<>();
+            SortedMap<String, SourceClusterClient.Settings> selected = new TreeMap<>();
             names.forEach(name -> selected.put(name, settings.get(name)));
             return new MirrorTopicSync(context, mirror, view, selected);
         });
@@ -55,7 +55,7 @@ final class MirrorTopicSync {
             MirrorContext context,
             Mirror mirror,
             SourceClusterMetadata view,
-            Map<String, SourceCluster.Settings> settings) {
+            Map<String, SourceClusterClient.Settings> settings) {
         this.context = context;
         this.mirror = mirror;
         this.view = view;

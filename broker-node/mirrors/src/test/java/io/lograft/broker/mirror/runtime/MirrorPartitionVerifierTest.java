@@ -7,10 +7,10 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.mirror.MirrorFetchResult;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
@@ -63,11 +63,11 @@ final class MirrorPartitionVerifierTest {
         broker.write(3);
         FuzzedMetadata metadata = new FuzzedMetadata();
         metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        PartitionRegistry partitions = new PartitionRegistry();
+        LocalReplicaRegistry partitions = new LocalReplicaRegistry();
         partitions.add(broker.replica());
         MirrorContext context = new MirrorContext(
                 address -> source(),
-                new MirrorMetadataClient(new FuzzedState(metadata), metadata::submit),
+                new MirrorTargetMetadataClient(new FuzzedState(metadata), metadata::submit),
                 new MirrorTargetLogs(partitions, FetchBatchSource.LOCAL),
                 null,
                 null,
@@ -97,14 +97,14 @@ final class MirrorPartitionVerifierTest {
         return new MirrorPartitionVerifier(context, request).run();
     }
 
-    private SourceCluster source() {
+    private SourceClusterClient source() {
         SourceClusterMetadata.Topic topic = new SourceClusterMetadata.Topic(
                 "orders", AT_SOURCE, false, List.of(new SourceClusterMetadata.Leader(1, 0)));
         SourceClusterMetadata view =
                 new SourceClusterMetadata("source-id", List.of(1), new TreeMap<>(Map.of("orders", topic)), Map.of());
-        return (SourceCluster) Proxy.newProxyInstance(
+        return (SourceClusterClient) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {SourceCluster.class},
+                new Class<?>[] {SourceClusterClient.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "view" -> CompletableFuture.completedFuture(view);
                     case "fetch" -> CompletableFuture.completedFuture(Map.of(new TopicPartition("orders", 0), fetch()));

@@ -7,7 +7,7 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.mirror.MirrorTopicPlan;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.service.MirrorLinkSettings;
 import io.lograft.metadata.command.MetadataCommand;
@@ -46,10 +46,10 @@ final class MirrorTopicSyncTest {
     private final SortedMap<String, SourceClusterMetadata.Topic> topics = new TreeMap<>();
     private final Map<String, String> settings = new HashMap<>();
     private final SourceClusterMetadata view = new SourceClusterMetadata("source-id", List.of(1), topics, Map.of());
-    private final SourceCluster source = source();
+    private final SourceClusterClient source = source();
     private final MirrorContext context = new MirrorContext(
             address -> source,
-            new MirrorMetadataClient(new FuzzedState(metadata), this::submit),
+            new MirrorTargetMetadataClient(new FuzzedState(metadata), this::submit),
             null,
             null,
             null,
@@ -210,10 +210,10 @@ final class MirrorTopicSyncTest {
     }
 
     /** It only shows its topics and their settings. */
-    private SourceCluster source() {
-        return (SourceCluster) Proxy.newProxyInstance(
+    private SourceClusterClient source() {
+        return (SourceClusterClient) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {SourceCluster.class},
+                new Class<?>[] {SourceClusterClient.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "view" -> CompletableFuture.completedFuture(view);
                     case "settings" -> CompletableFuture.completedFuture(allSettings());
@@ -223,9 +223,9 @@ final class MirrorTopicSyncTest {
                 });
     }
 
-    private Map<String, SourceCluster.Settings> allSettings() {
-        Map<String, SourceCluster.Settings> all = new HashMap<>();
-        topics.keySet().forEach(name -> all.put(name, new SourceCluster.Settings(settings, Set.of(), "")));
+    private Map<String, SourceClusterClient.Settings> allSettings() {
+        Map<String, SourceClusterClient.Settings> all = new HashMap<>();
+        topics.keySet().forEach(name -> all.put(name, new SourceClusterClient.Settings(settings, Set.of(), "")));
         return all;
     }
 

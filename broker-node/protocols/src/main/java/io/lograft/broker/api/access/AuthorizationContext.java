@@ -69,8 +69,8 @@ final class AuthorizationContext<R> {
     }
 
     /** Sends a response without involving the service. This ends a call that has a single response. */
-    void respond(R answer) {
-        client.accept(answer);
+    void respond(R response) {
+        client.accept(response);
     }
 
     /**
@@ -83,7 +83,7 @@ final class AuthorizationContext<R> {
             List<I> items,
             Function<I, Optional<O>> refused,
             Function<R, List<O>> results,
-            Function<List<O>, R> answer) {
+            Function<List<O>, R> response) {
         List<Optional<O>> denials = items.stream().map(refused).toList();
         List<I> allowed = IntStream.range(0, items.size())
                 .filter(at -> denials.get(at).isEmpty())
@@ -92,12 +92,12 @@ final class AuthorizationContext<R> {
         if (allowed.size() < items.size()) {
             responseTransform = served -> {
                 Iterator<O> rest = results.apply(served).iterator();
-                return answer.apply(denials.stream()
+                return response.apply(denials.stream()
                         .map(result -> result.orElseGet(rest::next))
                         .toList());
             };
             if (allowed.isEmpty()) {
-                respond(answer.apply(List.of()));
+                respond(response.apply(List.of()));
             }
         }
         return allowed;

@@ -22,8 +22,8 @@ import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.transport.ConnectionPermit;
 import io.lograft.broker.transport.GrpcCallMemoryLimiter;
 import io.lograft.broker.transport.ProxiedClientAddresses;
-import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -110,7 +110,8 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
         InetSocketAddress origin = proxiedAddresses.originOf(remote, local);
         Optional<CallerIdentity> bySasl = proxiedAddresses.userOf(remote, local);
         String host = origin.getAddress().getHostAddress();
-        ConnectionMeters meters = new ConnectionMeters(authorizer.clients(), ClientKey.GRPC, host, origin.getPort());
+        ConnectionMeters meters =
+                new ConnectionMeters(authorizer.clients(), ClientUsageKey.GRPC, host, origin.getPort());
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Lazy<CallerIdentity> certified = new Lazy<>(() -> session == null
                 ? bySasl.orElseGet(() -> CallerIdentity.anonymous(host))
@@ -154,7 +155,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
                             + claimed.getAsInt()));
             return gated.listener();
         }
-        if (authorizer.lackOfMetadata().isPresent() && !StartupCallPolicy.isServed(method)) {
+        if (authorizer.lackOfMetadata().isPresent() && !StartingBrokerCallPolicy.isServed(method)) {
             gated.end(new Failure(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
             return gated.listener();
         }

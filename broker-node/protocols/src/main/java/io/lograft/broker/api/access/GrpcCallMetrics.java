@@ -7,9 +7,9 @@ import io.grpc.Status;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
-import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
 import io.lograft.broker.usage.ClientSoftware;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
 import io.lograft.wire.CallHeaders;
@@ -52,7 +52,7 @@ final class GrpcCallMetrics {
             return meter;
         }
         if (isOnBehalf) {
-            callMeters = new ConnectionMeters(authorizer.clients(), ClientKey.GRPC, who.host(), 0);
+            callMeters = new ConnectionMeters(authorizer.clients(), ClientUsageKey.GRPC, who.host(), 0);
             callMeters.setSoftware(ClientSoftware.ofUserAgent(headers.get(CallHeaders.CALLERS_AGENT)));
         } else if (!connection.knowsSoftware()) {
             connection.setSoftware(ClientSoftware.ofUserAgent(headers.get(CallHeaders.USER_AGENT)));

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -59,7 +59,7 @@ final class PerItemAclChecks {
                                 Operation.CREATE, Resource.topic(topic.getName()), () -> GrpcAuditFormatter.of(topic))
                         .map(why -> TopicResult.newBuilder()
                                 .setName(topic.getName())
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 CreateTopicsResponse::getResultsList,
                 results ->
@@ -75,7 +75,7 @@ final class PerItemAclChecks {
                         .authorize(DELETE, Resource.topic(name))
                         .map(why -> TopicResult.newBuilder()
                                 .setName(name)
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 DeleteTopicsResponse::getResultsList,
                 results ->
@@ -91,7 +91,7 @@ final class PerItemAclChecks {
                         .authorize(DESCRIBE, Resource.topic(name))
                         .map(why -> TopicDescription.newBuilder()
                                 .setName(name)
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 DescribeTopicsResponse::getTopicsList,
                 results -> DescribeTopicsResponse.newBuilder()
@@ -109,7 +109,7 @@ final class PerItemAclChecks {
                         .map(why -> RecordDeletionResult.newBuilder()
                                 .setTopic(item.getTopic())
                                 .setPartition(item.getPartition())
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 DeleteRecordsResponse::getResultsList,
                 results -> DeleteRecordsResponse.newBuilder()
@@ -125,7 +125,7 @@ final class PerItemAclChecks {
                         .map(why -> OffsetAnswer.newBuilder()
                                 .setTopicId(item.getTopicId())
                                 .setPartition(item.getPartition())
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 ListOffsetsResponse::getAnswersList,
                 results ->
@@ -139,7 +139,7 @@ final class PerItemAclChecks {
                 request.getOffsetsList(),
                 offset -> refusal(call, READ, offset.getTopicId())
                         .map(why -> offset.toBuilder()
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 CommitOffsetsResponse::getResultsList,
                 results -> CommitOffsetsResponse.newBuilder()
@@ -156,7 +156,7 @@ final class PerItemAclChecks {
                         .authorize(DESCRIBE, Resource.group(group))
                         .map(why -> GroupDescription.newBuilder()
                                 .setGroupId(group)
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 DescribeGroupsResponse::getGroupsList,
                 results -> DescribeGroupsResponse.newBuilder()
@@ -173,7 +173,7 @@ final class PerItemAclChecks {
                         .authorize(DELETE, Resource.group(group))
                         .map(why -> GroupDescription.newBuilder()
                                 .setGroupId(group)
-                                .setFailure(ProtoFailures.of(why))
+                                .setFailure(GrpcItemFailureBuilder.of(why))
                                 .build()),
                 DeleteGroupsResponse::getResultsList,
                 results ->

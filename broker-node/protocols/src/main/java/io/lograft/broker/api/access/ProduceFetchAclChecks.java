@@ -7,7 +7,7 @@ import static io.lograft.access.Operation.WRITE;
 import com.google.protobuf.ByteString;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.AppendAtOffsetRequest;
 import io.lograft.proto.v1.AppendAtOffsetResponse;
@@ -55,7 +55,7 @@ final class ProduceFetchAclChecks {
                     .ifPresentOrElse(
                             why -> refused.addResultsBuilder()
                                     .setCorrelationId(batch.getCorrelationId())
-                                    .setFailure(ProtoFailures.of(why)),
+                                    .setFailure(GrpcItemFailureBuilder.of(why)),
                             () -> allowed.addBatches(batch));
         }
         if (refused.getResultsCount() > 0) {
@@ -81,7 +81,7 @@ final class ProduceFetchAclChecks {
                         .setTopicId(position.getTopicId())
                         .setPartition(position.getPartition())
                         .setNumber(position.getNumber())
-                        .setFailure(ProtoFailures.of(refusal.get()));
+                        .setFailure(GrpcItemFailureBuilder.of(refusal.get()));
             } else {
                 allowed.addAssign(position);
                 call.caller()

@@ -11,7 +11,7 @@ import io.lograft.broker.access.AclNearMissFinder;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.access.Subnet;
@@ -40,13 +40,13 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
     private static final String FREE_NAME = "no ACL guards this name, so a named producer may use it";
 
     private final BrokerAuthorizer authorizer;
-    private final AccessChangeService changes;
+    private final UserAclQuotaChangeService changes;
     private final Supplier<CompletableFuture<List<BrokerProtection>>> brokerProtections;
 
     /** Creates the service. The supplier queries each live broker for its security settings. */
     public SecurityServiceApi(
             BrokerAuthorizer authorizer,
-            AccessChangeService changes,
+            UserAclQuotaChangeService changes,
             Supplier<CompletableFuture<List<BrokerProtection>>> brokerProtections) {
         this.authorizer = authorizer;
         this.changes = changes;

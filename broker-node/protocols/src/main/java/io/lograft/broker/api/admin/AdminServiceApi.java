@@ -2,11 +2,11 @@ package io.lograft.broker.api.admin;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -91,7 +91,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private static final Logger LOG = LoggerFactory.getLogger(AdminServiceApi.class);
     private static final int TOPICS_MAX = 1_000;
     private final ClusterState state;
-    private final CommandSubmitter controller;
+    private final MetadataCommandSubmitter controller;
     private final TopicAdminService changes;
     private final QuorumAdmin quorum;
     private final Leadership leadership;
@@ -110,7 +110,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
      */
     public AdminServiceApi(
             ClusterState state,
-            CommandSubmitter controller,
+            MetadataCommandSubmitter controller,
             TopicAdminService changes,
             QuorumAdmin quorum,
             Leadership leadership,
@@ -298,7 +298,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private static TopicResult result(String name, MetadataCommandReply reply) {
         TopicResult.Builder result = TopicResult.newBuilder().setName(name).setTopicId(ByteString.EMPTY);
         if (!reply.isOk()) {
-            return result.setFailure(ProtoFailures.of(reply)).build();
+            return result.setFailure(GrpcItemFailureBuilder.of(reply)).build();
         }
         if (reply.result() instanceof MetadataCommandReply.TopicOutcome outcome) {
             result.setTopicId(WireBytes.topicId(outcome.id()))

@@ -5,7 +5,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.balance.BrokerRetirementSteps;
 import io.lograft.broker.balance.runtime.BalancerRuntime;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.Feature;
@@ -45,16 +45,16 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
     private static final Duration MAINTENANCE_MAX = Duration.ofDays(30);
 
     private final ClusterState state;
-    private final CommandSubmitter commands;
+    private final MetadataCommandSubmitter commands;
     private final BalancerRuntime balancer;
-    private final DiskReports reports;
+    private final BalancerDiskReporter reports;
     private final PeerCalls peers;
 
     public BalanceServiceApi(
             ClusterState state,
-            CommandSubmitter commands,
+            MetadataCommandSubmitter commands,
             BalancerRuntime balancer,
-            DiskReports reports,
+            BalancerDiskReporter reports,
             PeerCalls peers) {
         this.state = state;
         this.commands = commands;
@@ -74,7 +74,7 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
                                 request.toBuilder().setIsForwarded(true).build(),
                                 FORWARD_MS_MAX))
                         .orElseGet(() -> balancer.status()
-                                .thenApply(status -> BalanceMessages.status(status, request.getTopic()))));
+                                .thenApply(status -> BalancerResponseEncoder.status(status, request.getTopic()))));
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceIm
                                     ? CompletableFuture.completedFuture(reply)
                                     : commands.submit(new MetadataCommand.NoOp());
                         })
-                        .thenApply(spread -> BalanceMessages.plan(moves, state.image())));
+                        .thenApply(spread -> BalancerResponseEncoder.plan(moves, state.image())));
     }
 
     /**

@@ -2,7 +2,7 @@ package io.lograft.broker.api.deletion;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.service.ClusterState;
@@ -66,7 +66,7 @@ public final class GrpcDeleteRecordsHandler implements AdminServiceApi.Deletion 
             results.add(result);
             start(new PendingDeletion(deletion, result), request.getOwnPartitionsOnly(), timeoutMs, others);
         }
-        others.forEach((leader, asked) -> forwardToLeader(leader, asked, timeoutMs));
+        others.forEach((leader, requested) -> forwardToLeader(leader, requested, timeoutMs));
         GrpcUnaryResponder.respondLater(
                 client,
                 Futures.all(results)
@@ -81,7 +81,7 @@ public final class GrpcDeleteRecordsHandler implements AdminServiceApi.Deletion 
             result.complete(RecordDeletionResult.newBuilder()
                     .setTopic(deletion.getTopic())
                     .setPartition(deletion.getPartition())
-                    .setFailure(ProtoFailures.of(code, message))
+                    .setFailure(GrpcItemFailureBuilder.of(code, message))
                     .setLogStartOffset(-1)
                     .build());
         }

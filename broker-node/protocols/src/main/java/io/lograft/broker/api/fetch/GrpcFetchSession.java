@@ -5,14 +5,14 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.BrokerClusterView;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -56,7 +56,10 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
 
     /** The parts that all sessions of a broker share. */
     public record Environment(
-            PartitionReader reader, BrokerClusterView cluster, BrokerMetrics metrics, FetchSendBufferLimiter backlog) {}
+            PartitionFetchCursorFactory reader,
+            BrokerClusterView cluster,
+            BrokerMetrics metrics,
+            FetchSendBufferLimiter backlog) {}
 
     private final Environment environment;
     private final EventLoop loop;
@@ -68,7 +71,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
 
     // Owned by the loop.
     private final FetchSendBufferLimiter.StreamLimit share;
-    private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
+    private final Map<PartitionId, GrpcFetchSessionPartition> positions = new HashMap<>();
 
     /** The partitions that may have data, in round-robin order. The others are skipped until they are woken. */
     private final SequencedSet<PartitionId> readyPartitions = new LinkedHashSet<>();
@@ -170,7 +173,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     }
 
     private void remove(PartitionId id) {
-        FetchPositionState old = positions.remove(id);
+        GrpcFetchSessionPartition old = positions.remove(id);
         if (old != null) {
             old.cursor().close();
             readyPartitions.remove(id);
@@ -187,7 +190,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
                 FetchStartPosition.Style.STREAM,
                 WireIsolation.of(request.getIsolation()),
                 request.getRack());
-        ReadCursor cursor = environment.reader().open(id, start, loop, () -> wake(id));
+        PartitionFetchCursor cursor = environment.reader().open(id, start, loop, () -> wake(id));
         if (cursor.refusal().isPresent()) {
             sendError(request, cursor.refusal().get());
         } else if (request.getOffset() < 0) {
@@ -195,7 +198,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
             String message = cursor.name() + ": offset " + request.getOffset() + " is negative";
             send(failure(request, ErrorCode.INVALID_REQUEST, message).build());
         } else {
-            FetchPositionState state = new FetchPositionState(id, request, cursor);
+            GrpcFetchSessionPartition state = new GrpcFetchSessionPartition(id, request, cursor);
             positions.put(id, state);
             readyPartitions.add(id);
             cursor.watch();
@@ -206,7 +209,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
      * If the position has an error, stops serving it and returns true. The error is sent, or the position is retried
      * later.
      */
-    private boolean endIfRefused(FetchPositionState state) {
+    private boolean endIfRefused(GrpcFetchSessionPartition state) {
         if (state.cursor().refusal().isEmpty()) {
             return false;
         }
@@ -226,7 +229,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
      * Assigns the position again and schedules a pump, because a follower accepts a position at once without waking the
      * session.
      */
-    private void retryAssign(FetchPositionState state) {
+    private void retryAssign(GrpcFetchSessionPartition state) {
         if (state.equals(positions.get(state.id()))) {
             assign(state.request());
             wake();
@@ -253,7 +256,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
                 .setTopicId(request.getTopicId())
                 .setPartition(request.getPartition())
                 .setNumber(request.getNumber())
-                .setFailure(ProtoFailures.of(failure));
+                .setFailure(GrpcItemFailureBuilder.of(failure));
     }
 
     private void send(FetchedPartition partition) {
@@ -288,7 +291,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
         enqueueWoken();
         int idle = 0;
         while (!isClosed && creditBytes > 0 && idle < readyPartitions.size() && observer.isReady()) {
-            FetchPositionState state = positions.get(readyPartitions.removeFirst());
+            GrpcFetchSessionPartition state = positions.get(readyPartitions.removeFirst());
             if (state.cursor().poll()) {
                 readyPartitions.add(state.id());
                 idle = push(state) || endIfRefused(state) ? 0 : idle + 1;
@@ -303,7 +306,7 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
             return;
         }
         // Nothing is read without credit, but errors and lost leaderships must still be reported.
-        for (FetchPositionState state :
+        for (GrpcFetchSessionPartition state :
                 readyPartitions.stream().map(positions::get).toList()) {
             state.cursor().poll();
             endIfRefused(state);
@@ -321,8 +324,8 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
     }
 
     /** Pushes one chunk of a partition whose cursor has records. Returns false if none can be read now. */
-    private boolean push(FetchPositionState state) {
-        ReadCursor cursor = state.cursor();
+    private boolean push(GrpcFetchSessionPartition state) {
+        PartitionFetchCursor cursor = state.cursor();
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
         ByteString records = read(cursor, bytesMax);
         if (records.isEmpty()) {
@@ -348,9 +351,9 @@ public final class GrpcFetchSession implements StreamObserver<FetchRequest> {
      * Reads one chunk. A large chunk may use a reused buffer, because gRPC copies it before this thread reads the next
      * one.
      */
-    private ByteString read(ReadCursor cursor, int bytesMax) {
-        try (ReadBuffers.Loan loan = environment.reader().buffers().loan()) {
-            ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+    private ByteString read(PartitionFetchCursor cursor, int bytesMax) {
+        try (FetchBufferPool.Loan loan = environment.reader().buffers().loan()) {
+            PartitionFetchCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
             List<ByteBuffer> slices = batches.aborted().emptiedIn(batches.slices());
             return BatchHeapCopier.of(slices, SHARED_BYTES_MAX);
         }

@@ -1,8 +1,8 @@
 package io.lograft.broker.api.group;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.transport.GrpcCallerContext;
@@ -54,11 +54,12 @@ public final class GroupRequestDecoder {
                 Math.max(0, message.getMaxWaitMs()));
     }
 
-    private static MemberIdentity identity(String memberId, String instanceId, String clientId, String clientHost) {
+    private static GroupMemberIdentity identity(
+            String memberId, String instanceId, String clientId, String clientHost) {
         checkLength("member_id", memberId, MEMBER_ID_MAX);
         checkLength("group_instance_id", instanceId, MEMBER_TEXT_MAX);
         checkLength("client_id", clientId, MEMBER_TEXT_MAX);
-        return new MemberIdentity(memberId, instanceId, clientId, clientHost);
+        return new GroupMemberIdentity(memberId, instanceId, clientId, clientHost);
     }
 
     private static void checkLength(String field, String text, int max) {

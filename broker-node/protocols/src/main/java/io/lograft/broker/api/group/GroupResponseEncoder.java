@@ -1,7 +1,7 @@
 package io.lograft.broker.api.group;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
@@ -74,7 +74,7 @@ public final class GroupResponseEncoder {
                     .setPartition(result.partition().partition())
                     .setOffset(request.offsets().get(index++).offset());
             if (result.code() != ErrorCode.NONE) {
-                builder.setFailure(ProtoFailures.of(result.code(), result.message()));
+                builder.setFailure(GrpcItemFailureBuilder.of(result.code(), result.message()));
             }
             response.addResults(builder);
         }
@@ -130,7 +130,7 @@ public final class GroupResponseEncoder {
                                 .setSinceMs(pending.sinceMs())
                                 .addAllPartitions(WirePartitions.messages(pending.partitions())));
             }
-            case GroupReply.Refused refused -> description.setFailure(ProtoFailures.of(refused.failure()));
+            case GroupReply.Refused refused -> description.setFailure(GrpcItemFailureBuilder.of(refused.failure()));
             default -> description.setCoordinator(coordinator);
         }
         return description.build();

@@ -56,7 +56,7 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     private final GroupCoordinatorService coordination;
     private final ClusterState state;
     private final BrokerClusterView cluster;
-    private final ConsumerCreditTracker credit = new ConsumerCreditTracker();
+    private final OutOfCreditMemberTracker credit = new OutOfCreditMemberTracker();
 
     /**
      * Creates a service that serves the groups coordinated by this broker, and finds the coordinators of the others.

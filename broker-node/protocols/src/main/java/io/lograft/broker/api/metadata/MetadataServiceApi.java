@@ -3,7 +3,7 @@ package io.lograft.broker.api.metadata;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.Futures;
-import io.lograft.broker.monitoring.UnreachableLeaderFinder;
+import io.lograft.broker.monitoring.KafkaUnreachableLeaderFinder;
 import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -69,10 +69,10 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                 .setControllerId(state.controller().map(BrokerId::value).orElse(-1))
                 .setMetadataVersion(image.metadataVersion())
                 .setMetadataIndex(image.index())
-                .addAllVoters(MetadataResponseEncoder.numbers(state.voters()))
+                .addAllVoters(GrpcMetadataEncoder.numbers(state.voters()))
                 .setWantedVoterCount(shortage.wantedCount())
-                .addAllMissingVoters(MetadataResponseEncoder.numbers(shortage.missing()))
-                .addAllUnreachableLeaders(MetadataResponseEncoder.numbers(UnreachableLeaderFinder.of(image)))
+                .addAllMissingVoters(GrpcMetadataEncoder.numbers(shortage.missing()))
+                .addAllUnreachableLeaders(GrpcMetadataEncoder.numbers(KafkaUnreachableLeaderFinder.of(image)))
                 .setAwaitsResume(MetadataImageRestorer.awaitsResume(image))
                 .setTopicCount(image.topicCount())
                 .setPartitionCount(image.partitionCount())
@@ -91,7 +91,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
             }
         }
         for (BrokerImage broker : image.brokers().values()) {
-            response.addBrokers(MetadataResponseEncoder.broker(broker, state)
+            response.addBrokers(GrpcMetadataEncoder.broker(broker, state)
                     .addAllKafkaAddresses(broker.kafkaAddresses().stream()
                             .map(address -> AddressText.of(address.host(), address.port()))
                             .toList())
@@ -125,7 +125,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         image.topicIdsByName()
                 .values()
                 .forEach(id ->
-                        image.topic(id).ifPresent(topic -> response.addTopics(MetadataResponseEncoder.summary(topic))));
+                        image.topic(id).ifPresent(topic -> response.addTopics(GrpcMetadataEncoder.summary(topic))));
         GrpcUnaryResponder.respond(client, response.build());
     }
 
@@ -140,8 +140,8 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         List<TopicDescription> topics = new ArrayList<>();
         for (String name : names) {
             topics.add(image.topic(name)
-                    .map(topic -> MetadataResponseEncoder.topic(topic).build())
-                    .orElseGet(() -> MetadataResponseEncoder.unknownTopic(name)));
+                    .map(topic -> GrpcMetadataEncoder.topic(topic).build())
+                    .orElseGet(() -> GrpcMetadataEncoder.unknownTopic(name)));
         }
         if (!request.getIncludeLogState()) {
             respond(client, topics);
@@ -163,11 +163,11 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                     request.getQueriesCount() + " queries in one request, at most " + QUERIES_MAX + " are allowed");
             return;
         }
-        List<CompletableFuture<OffsetAnswer>> answers =
+        List<CompletableFuture<OffsetAnswer>> responses =
                 request.getQueriesList().stream().map(offsets::find).toList();
         GrpcUnaryResponder.respondLater(
                 client,
-                Futures.all(answers)
+                Futures.all(responses)
                         .thenApply(all -> ListOffsetsResponse.newBuilder()
                                 .addAllAnswers(all)
                                 .build()));

@@ -62,11 +62,11 @@ final class MetadataWatch {
     private WatchMetadataResponse full(ClusterImage now, int controller) {
         WatchMetadataResponse.Builder message = message(now, controller).setFull(true);
         for (BrokerImage broker : now.brokers().values()) {
-            message.addBrokers(MetadataResponseEncoder.broker(broker, state));
+            message.addBrokers(GrpcMetadataEncoder.broker(broker, state));
         }
         for (TopicImage topic : now.topics()) {
             if (isWatched(topic.name())) {
-                message.addTopics(MetadataResponseEncoder.topic(topic));
+                message.addTopics(GrpcMetadataEncoder.topic(topic));
             }
         }
         return message.build();
@@ -80,14 +80,14 @@ final class MetadataWatch {
             // A broker announces its rack after it has registered.
             boolean isRackChanged = !now.rack(broker.id()).equals(sent.rack(broker.id()));
             if (isRoleChanged || isRackChanged || !broker.equals(sent.brokers().get(broker.id()))) {
-                message.addBrokers(MetadataResponseEncoder.broker(broker, state));
+                message.addBrokers(GrpcMetadataEncoder.broker(broker, state));
             }
         }
         for (TopicImage topic : now.topics()) {
             // An image shares its unchanged parts with the one before, so most comparisons end at once.
             TopicImage before = sent.topic(topic.id()).orElse(null);
             if (isWatched(topic.name()) && !Objects.equals(topic, before)) {
-                message.addTopics(MetadataResponseEncoder.topic(topic));
+                message.addTopics(GrpcMetadataEncoder.topic(topic));
             }
         }
         for (String name : sent.topicIdsByName().keySet()) {

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.ErrorCode;
@@ -34,10 +34,10 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     private static final int CALLS_MAX = 32;
 
     private final MirrorRuntime mirrors;
-    private final AccessChangeService access;
+    private final UserAclQuotaChangeService access;
     private final Semaphore slots = new Semaphore(CALLS_MAX);
 
-    public MirrorServiceApi(MirrorRuntime mirrors, AccessChangeService access) {
+    public MirrorServiceApi(MirrorRuntime mirrors, UserAclQuotaChangeService access) {
         this.mirrors = mirrors;
         this.access = access;
     }
@@ -58,7 +58,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
 
     /** Throws unless the caller may change ACLs and users, because the mirror will do so later on its authority. */
     private static void checkMayChangeAccess(Caller caller) {
-        AccessChangeService.refusalOf(caller).ifPresent(refusal -> {
+        UserAclQuotaChangeService.refusalOf(caller).ifPresent(refusal -> {
             throw new RequestFailedException(refusal);
         });
     }

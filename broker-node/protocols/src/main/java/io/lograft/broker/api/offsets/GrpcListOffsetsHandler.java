@@ -2,7 +2,7 @@ package io.lograft.broker.api.offsets;
 
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.BrokerClusterView;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.api.metadata.PartitionOffsetSource;
 import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
@@ -77,7 +77,7 @@ public final class GrpcListOffsetsHandler implements PartitionOffsetSource {
                         .build();
             case OffsetLookupResult.Refused refused ->
                 answer(query)
-                        .setFailure(ProtoFailures.of(refused.code(), refused.message()))
+                        .setFailure(GrpcItemFailureBuilder.of(refused.code(), refused.message()))
                         .setLeaderHint(cluster.hint(refused.leader(), refused.leaderEpoch()))
                         .build();
         };
@@ -94,7 +94,7 @@ public final class GrpcListOffsetsHandler implements PartitionOffsetSource {
 
     private static CompletableFuture<OffsetAnswer> refused(OffsetQuery query, String why) {
         return CompletableFuture.completedFuture(answer(query)
-                .setFailure(ProtoFailures.of(ErrorCode.INVALID_REQUEST, why))
+                .setFailure(GrpcItemFailureBuilder.of(ErrorCode.INVALID_REQUEST, why))
                 .build());
     }
 

@@ -4,9 +4,9 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientSoftware;
 import io.lograft.broker.usage.ClientTrafficStats;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ClientUsageTracker;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
@@ -75,7 +75,7 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
     }
 
     private ListClientsResponse.Builder localClients(String user) {
-        Predicate<ClientKey> isWanted = key -> user.isEmpty() || key.user().equals(user);
+        Predicate<ClientUsageKey> isWanted = key -> user.isEmpty() || key.user().equals(user);
         ListClientsResponse.Builder response = ListClientsResponse.newBuilder();
         clientTracker.clients().stream()
                 .filter(client -> isWanted.test(client.key()))
@@ -92,7 +92,7 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
         return response.setOmittedConnections(connections.size() - response.getConnectionsCount());
     }
 
-    private ClientAtBroker.Builder message(ClientKey key, ClientSoftware software, ClientTrafficStats rates) {
+    private ClientAtBroker.Builder message(ClientUsageKey key, ClientSoftware software, ClientTrafficStats rates) {
         return ClientAtBroker.newBuilder()
                 .setBrokerId(state.self().value())
                 .setUser(key.user())

@@ -173,17 +173,17 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
 
     private <Q, R> List<CompletableFuture<R>> queryPeers(
             MethodDescriptor<Q, R> method, Q request, IntFunction<R> silence) {
-        List<CompletableFuture<R>> answers = new ArrayList<>();
+        List<CompletableFuture<R>> responses = new ArrayList<>();
         for (BrokerImage broker : state.image().brokers().values()) {
             if (!broker.id().equals(state.self())) {
                 R silent = silence.apply(broker.id().value());
-                answers.add(
+                responses.add(
                         broker.isLive()
                                 ? peers.call(broker.id(), method, request).exceptionally(failed -> silent)
                                 : CompletableFuture.completedFuture(silent));
             }
         }
-        return answers;
+        return responses;
     }
 
     /**

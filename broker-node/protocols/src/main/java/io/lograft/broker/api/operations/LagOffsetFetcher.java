@@ -1,7 +1,7 @@
 package io.lograft.broker.api.operations;
 
 import io.lograft.broker.api.metadata.PartitionOffsetSource;
-import io.lograft.broker.monitoring.GroupLags;
+import io.lograft.broker.monitoring.GroupLagCalculator;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.ClusterImage;
@@ -33,16 +33,16 @@ import org.slf4j.LoggerFactory;
  * in parallel, each in chunks. Blocking and thread-safe.
  */
 public record LagOffsetFetcher(ClusterState state, PartitionOffsetSource local, PeerCalls peers)
-        implements GroupLags.Leaders {
+        implements GroupLagCalculator.Leaders {
     private static final Logger LOG = LoggerFactory.getLogger(LagOffsetFetcher.class);
     /** Queries share the leader's loops with records, and must not fill their mailboxes. */
     private static final int QUERIES_PER_REQUEST = 500;
 
     @Override
-    public Map<PartitionId, GroupLags.Ends> ends(Set<PartitionId> partitions) {
+    public Map<PartitionId, GroupLagCalculator.Ends> ends(Set<PartitionId> partitions) {
         return ends(
                 partitions,
-                end -> new GroupLags.Ends(end.getOffset(), end.getOffset() + end.getHeldCount()),
+                end -> new GroupLagCalculator.Ends(end.getOffset(), end.getOffset() + end.getHeldCount()),
                 LagOffsetFetcher::query);
     }
 
@@ -71,21 +71,22 @@ public record LagOffsetFetcher(ClusterState state, PartitionOffsetSource local, 
                         partitions,
                         partition -> partition,
                         partition -> queryOf.apply(partition).setLatest(true).build())
-                .forEach((partition, answer) -> ends.put(partition, valueOf.apply(answer)));
+                .forEach((partition, response) -> ends.put(partition, valueOf.apply(response)));
         return ends;
     }
 
     @Override
-    public Map<GroupLags.OffsetInPartition, GroupLags.Unread> unread(Set<GroupLags.OffsetInPartition> positions) {
-        Map<GroupLags.OffsetInPartition, GroupLags.Unread> unread = new HashMap<>();
+    public Map<GroupLagCalculator.OffsetInPartition, GroupLagCalculator.Unread> unread(
+            Set<GroupLagCalculator.OffsetInPartition> positions) {
+        Map<GroupLagCalculator.OffsetInPartition, GroupLagCalculator.Unread> unread = new HashMap<>();
         queryLeaders(
                         positions,
-                        GroupLags.OffsetInPartition::partition,
+                        GroupLagCalculator.OffsetInPartition::partition,
                         position -> query(position.partition())
                                 .setAgeOfOffset(position.offset())
                                 .build())
-                .forEach((position, answer) ->
-                        unread.put(position, new GroupLags.Unread(answer.getOffset(), answer.getAgeMs())));
+                .forEach((position, response) ->
+                        unread.put(position, new GroupLagCalculator.Unread(response.getOffset(), response.getAgeMs())));
         return unread;
     }
 
@@ -105,19 +106,19 @@ public record LagOffsetFetcher(ClusterState state, PartitionOffsetSource local, 
                 .ifPresent(partition -> byLeader.computeIfAbsent(
                                 new BrokerId(partition.leader()), first -> new ArrayList<>())
                         .add(key)));
-        Map<K, OffsetAnswer> answers = new ConcurrentHashMap<>();
+        Map<K, OffsetAnswer> responses = new ConcurrentHashMap<>();
         CompletableFuture<Void> over = new CompletableFuture<Void>()
                 .completeOnTimeout(null, PeerCalls.DEFAULT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         List<CompletableFuture<Void>> leaders = new ArrayList<>();
-        byLeader.forEach((leader, asked) -> {
+        byLeader.forEach((leader, requested) -> {
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-            for (List<K> chunk : asked.stream()
+            for (List<K> chunk : requested.stream()
                     .gather(Gatherers.windowFixed(QUERIES_PER_REQUEST))
                     .toList()) {
                 done = done.thenCompose(before -> over.isDone()
                         ? over
                         : queryLeader(leader, chunk.stream().map(queryOf).toList())
-                                .thenAccept(found -> collect(chunk, found, answers)));
+                                .thenAccept(found -> collect(chunk, found, responses)));
             }
             leaders.add(done);
         });
@@ -128,7 +129,7 @@ public record LagOffsetFetcher(ClusterState state, PartitionOffsetSource local, 
             over.complete(null);
         });
         over.join();
-        return answers;
+        return responses;
     }
 
     private CompletableFuture<List<OffsetAnswer>> queryLeader(BrokerId leader, List<OffsetQuery> queries) {
@@ -147,10 +148,10 @@ public record LagOffsetFetcher(ClusterState state, PartitionOffsetSource local, 
                 .thenApply(all -> found.stream().map(CompletableFuture::join).toList());
     }
 
-    private static <K> void collect(List<K> asked, List<OffsetAnswer> found, Map<K, OffsetAnswer> answers) {
-        for (int i = 0; i < asked.size(); i++) {
+    private static <K> void collect(List<K> requested, List<OffsetAnswer> found, Map<K, OffsetAnswer> responses) {
+        for (int i = 0; i < requested.size(); i++) {
             if (!found.get(i).hasFailure()) {
-                answers.put(asked.get(i), found.get(i));
+                responses.put(requested.get(i), found.get(i));
             }
         }
     }

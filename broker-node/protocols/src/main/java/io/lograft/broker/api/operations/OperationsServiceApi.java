@@ -9,11 +9,11 @@ import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.LocalReplicaDescriber;
-import io.lograft.broker.service.SettingLimits;
-import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.MetadataCommandSubmitter;
+import io.lograft.broker.service.SettingLimitChecker;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
@@ -66,7 +66,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     public record LocalSources(
             ClusterState state,
             EventLog eventLog,
-            SettingSources settings,
+            EffectiveSettingResolver settings,
             LocalReplicaDescriber replicas,
             TopicPolicyGuard policies,
             Supplier<List<ScrubProgress.Point>> damage) {}
@@ -75,7 +75,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
 
     private final LocalSources local;
     private final ClusterState state;
-    private final CommandSubmitter controller;
+    private final MetadataCommandSubmitter controller;
     private final Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason;
     private final PeerCalls peers;
     private final Executor worker;
@@ -84,7 +84,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     /** {@code worker} walks over all partitions, which must not hold up a network thread. */
     public OperationsServiceApi(
             LocalSources local,
-            CommandSubmitter controller,
+            MetadataCommandSubmitter controller,
             Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason,
             PeerCalls peers,
             Executor worker) {
@@ -238,7 +238,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 : SettingsOwner.ALL_BROKERS;
         GrpcUnaryResponder.respondLater(
                 client,
-                new DynamicConfigService(controller, SettingLimits.OnExcess.of(local.settings()))
+                new DynamicConfigService(controller, SettingLimitChecker.OnExcess.of(local.settings()))
                         .alter(owner, request.getSetMap(), request.getRemoveList(), false)
                         .thenApply(reply -> GrpcUnaryResponder.unlessRefused(
                                 reply, AlterBrokerSettingsResponse.getDefaultInstance())));

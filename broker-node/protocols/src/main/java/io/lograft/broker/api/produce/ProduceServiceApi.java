@@ -3,7 +3,7 @@ package io.lograft.broker.api.produce;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.BrokerClusterView;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.service.OffsetPreservingAppender;
 import io.lograft.broker.service.ProduceBatchDispatcher;
 import io.lograft.broker.service.ProduceLimits;
@@ -69,12 +69,12 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
     }
 
     private AppendAtOffsetResponse appended(OffsetPreservingAppender.Outcome outcome) {
-        AppendAtOffsetResponse.Builder answer = AppendAtOffsetResponse.newBuilder();
+        AppendAtOffsetResponse.Builder response = AppendAtOffsetResponse.newBuilder();
         return switch (outcome) {
             case OffsetPreservingAppender.Appended done ->
-                answer.setNextOffset(done.nextOffset()).build();
+                response.setNextOffset(done.nextOffset()).build();
             case OffsetPreservingAppender.Stopped stopped ->
-                answer.setFailure(ProtoFailures.of(stopped.refusal().failure()))
+                response.setFailure(GrpcItemFailureBuilder.of(stopped.refusal().failure()))
                         .setLeaderHint(environment
                                 .cluster()
                                 .hint(

@@ -5,7 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.BrokerClusterView;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.concurrent.FifoByteBudget;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -246,7 +246,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, BufferedMe
             case ProduceOutcome.Refused refused -> {
                 ProduceResult.Builder builder = ProduceResult.newBuilder()
                         .setCorrelationId(correlationId)
-                        .setFailure(ProtoFailures.of(refused.failure()))
+                        .setFailure(GrpcItemFailureBuilder.of(refused.failure()))
                         .setRefusedRecordCount(refused.records().size());
                 if (isAboutLeadership(refused.code())) {
                     builder.setLeaderHint(cluster.hint(refused.leader(), refused.leaderEpoch()));

@@ -6,7 +6,7 @@ import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.ShareGroupService;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 record QueueAdministration(
         ShareGroupService groups,
         QueueSettingsView settingsView,
-        CommandSubmitter controller,
+        MetadataCommandSubmitter controller,
         DeadLetterTopicAuthorizer deadLetters) {
 
     /** Creates a queue. Its settings are stored first, so that no worker finds the queue without them. */

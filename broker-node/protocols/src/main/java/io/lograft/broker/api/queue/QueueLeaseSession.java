@@ -12,8 +12,8 @@ import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.WorkerIsolation;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueOperations;
-import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -58,7 +58,7 @@ final class QueueLeaseSession implements StreamObserver<LeaseRecordsRequest> {
     private ClusterImage image;
     private QueuePolicy policy;
     private LeaseRecordsRequest.Start start;
-    private QueueWorker worker;
+    private BrokerQueueWorkerSession worker;
     private List<PartitionId> partitions = List.of();
     private LeaseRecordsResponse.Builder next;
     private int credit;
@@ -170,16 +170,16 @@ final class QueueLeaseSession implements StreamObserver<LeaseRecordsRequest> {
         }
     }
 
-    private void open(LeaseRecordsRequest.Start asked) {
-        settingsView.requireMetadataIndex(asked.getMetadataIndex());
+    private void open(LeaseRecordsRequest.Start requested) {
+        settingsView.requireMetadataIndex(requested.getMetadataIndex());
         worker = queues.open(
-                QueueServiceCodec.queue(asked.getQueue()),
-                QueueServiceCodec.member(asked.getMember()),
+                QueueServiceCodec.queue(requested.getQueue()),
+                QueueServiceCodec.member(requested.getMember()),
                 QueueWorkerKind.NATIVE,
                 (partition, offsets) -> onLoop(() -> next().addLostBuilder()
                         .setPartition(QueueServiceCodec.message(partition))
                         .addAllOffsets(QueueServiceCodec.messages(offsets))));
-        start = asked;
+        start = requested;
     }
 
     private void settle(PartitionSettlements request) {
@@ -194,7 +194,7 @@ final class QueueLeaseSession implements StreamObserver<LeaseRecordsRequest> {
     }
 
     /** Reclaims the leases that the request lists, and settles its offset ranges. */
-    static CompletableFuture<PartitionSettled> settle(QueueWorker worker, PartitionSettlements request) {
+    static CompletableFuture<PartitionSettled> settle(BrokerQueueWorkerSession worker, PartitionSettlements request) {
         PartitionId partition = QueueServiceCodec.partition(request.getPartition());
         List<QueueSettlement> settlements = request.getSpansList().stream()
                 .map(QueueServiceCodec::settlement)

@@ -3,7 +3,7 @@ package io.lograft.broker.api.queue;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.redrive.SelectiveRedriveProcedure;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
@@ -103,7 +103,7 @@ public record QueueRedriveHandler(
                 .setSkipped(outcome.skipped())
                 .setPostponed(outcome.postponed());
         outcome.resume().map(RedriveMessageCodec::encode).ifPresent(response::setResume);
-        outcome.failure().ifPresent(failed -> response.setFailure(ProtoFailures.of(failed.failure())));
+        outcome.failure().ifPresent(failed -> response.setFailure(GrpcItemFailureBuilder.of(failed.failure())));
         return response.build();
     }
 }

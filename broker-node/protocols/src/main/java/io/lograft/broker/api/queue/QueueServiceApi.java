@@ -5,16 +5,16 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.Futures;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.MemberIdentity;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueWorkerKind;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.queue.service.QueueOperations;
-import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.queue.service.ShareGroupService;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.model.PartitionId;
@@ -70,7 +70,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     public QueueServiceApi(
             ShareGroupService groups,
             QueueSettingsView settingsView,
-            CommandSubmitter controller,
+            MetadataCommandSubmitter controller,
             DeadLetterTopicAuthorizer deadLetters,
             QueueRedriveHandler redrives,
             EventLoopGroup loops) {
@@ -97,11 +97,11 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     @Override
     public void settleRecords(SettleRecordsRequest request, StreamObserver<SettleRecordsResponse> client) {
         GrpcUnaryResponder.serve(client, () -> {
-            QueueWorker worker = queues.open(
+            BrokerQueueWorkerSession worker = queues.open(
                     QueueServiceCodec.queue(request.getQueue()),
                     QueueServiceCodec.member(request.getMember()),
                     QueueWorkerKind.NATIVE,
-                    QueueWorker.Listener.NONE);
+                    BrokerQueueWorkerSession.Listener.NONE);
             return QueueLeaseSession.settle(worker, request.getSettlements())
                     .thenApply(settled -> SettleRecordsResponse.newBuilder()
                             .setSettled(settled)
@@ -121,7 +121,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
             }
             return groups.heartbeat(
                             QueueServiceCodec.queue(request.getQueue()),
-                            new MemberIdentity(
+                            new GroupMemberIdentity(
                                     QueueServiceCodec.member(request.getMember()), "", request.getClientId(), host),
                             request.getLeave() ? LEAVES : JOINS,
                             Optional.of(List.copyOf(request.getTopicsList())),
@@ -172,7 +172,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
             String queue = QueueServiceCodec.queue(request.getQueue());
             QueueServiceCodec.checkCount("partitions", request.getPartitionsCount(), PARTITIONS_MAX);
             settingsView.requireMetadataIndex(request.getMetadataIndex());
-            QueueAdminCommand command = QueueServiceCodec.command(request);
+            QueuePartitionAdminOperation command = QueueServiceCodec.command(request);
             List<PartitionId> partitions = request.getPartitionsList().stream()
                     .map(QueueServiceCodec::partition)
                     .toList();
@@ -188,14 +188,14 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
         GrpcUnaryResponder.serve(client, () -> {
             String queue = QueueServiceCodec.queue(request.getQueue());
             QueueServiceCodec.checkCount("positions", request.getPositionsCount(), PARTITIONS_MAX);
-            List<Map.Entry<PartitionId, QueueAdminCommand>> resets = new ArrayList<>();
+            List<Map.Entry<PartitionId, QueuePartitionAdminOperation>> resets = new ArrayList<>();
             for (ResetQueueRequest.Position position : request.getPositionsList()) {
                 if (position.getOffset() < 0) {
                     throw new IllegalArgumentException("offset " + position.getOffset() + " is negative");
                 }
                 resets.add(Map.entry(
                         QueueServiceCodec.partition(position.getPartition()),
-                        new QueueAdminCommand.Reset(position.getOffset())));
+                        new QueuePartitionAdminOperation.Reset(position.getOffset())));
             }
             Supplier<CompletableFuture<List<QueuePartitionReport>>> change =
                     () -> reports(resets.stream().map(one -> queues.command(queue, one.getKey(), one.getValue())));

@@ -1,17 +1,17 @@
 package io.lograft.broker.api.queue;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.api.ProtoFailures;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.group.GroupOverview;
-import io.lograft.broker.queue.BlockingQueueRecord;
 import io.lograft.broker.queue.QueueAcquireResult;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.WorkerIsolation;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -83,8 +83,8 @@ final class QueueServiceCodec {
                 .toList();
     }
 
-    static WorkerIsolation isolation(WorkerCompany company) {
-        return switch (company) {
+    static WorkerIsolation isolation(WorkerCompany isolation) {
+        return switch (isolation) {
             case WORKER_COMPANY_UNSPECIFIED, UNRECOGNIZED -> WorkerIsolation.UNKNOWN;
             case WORKER_COMPANY_SHARED -> WorkerIsolation.SHARED;
             case WORKER_COMPANY_DRAINING -> WorkerIsolation.DRAINING;
@@ -113,7 +113,7 @@ final class QueueServiceCodec {
         PartitionSettled.Builder message = PartitionSettled.newBuilder().setNumber(number);
         QueueSettleResult failed = reclaimed.error() != ErrorCode.NONE ? reclaimed : settled;
         if (failed.error() != ErrorCode.NONE) {
-            return message.setFailure(ProtoFailures.of(failed.error(), failed.message()))
+            return message.setFailure(GrpcItemFailureBuilder.of(failed.error(), failed.message()))
                     .build();
         }
         return message.addAllLost(messages(reclaimed.lost()))
@@ -124,7 +124,7 @@ final class QueueServiceCodec {
     static LeasedRecords.Builder leased(QueueAcquireResult acquired) {
         LeasedRecords.Builder message = LeasedRecords.newBuilder().setPartition(message(acquired.partition()));
         if (acquired.error() != ErrorCode.NONE) {
-            return message.setFailure(ProtoFailures.of(acquired.error(), acquired.message()));
+            return message.setFailure(GrpcItemFailureBuilder.of(acquired.error(), acquired.message()));
         }
         acquired.batches().forEach(batch -> message.addBatches(WireBytes.give(batch.duplicate())));
         for (QueueLeasedRange span : acquired.ranges()) {
@@ -136,16 +136,16 @@ final class QueueServiceCodec {
         return message.setLeaseMs(acquired.leaseMs());
     }
 
-    static QueueAdminCommand command(CommandQueueRequest request) {
+    static QueuePartitionAdminOperation command(CommandQueueRequest request) {
         Optional<ByteBuffer> key =
                 request.hasKey() ? Optional.of(ByteBuffer.wrap(request.getKey().toByteArray())) : Optional.empty();
-        checkCount("offsets", request.getOffsetsCount(), QueueAdminCommand.Redrive.OFFSETS_MAX);
+        checkCount("offsets", request.getOffsetsCount(), QueuePartitionAdminOperation.Redrive.OFFSETS_MAX);
         return switch (request.getKind()) {
-            case KIND_DESCRIBE -> new QueueAdminCommand.Describe();
-            case KIND_EXPLAIN -> new QueueAdminCommand.Explain(key);
-            case KIND_RETRY -> new QueueAdminCommand.Retry(key);
-            case KIND_REDRIVE -> new QueueAdminCommand.Redrive(List.copyOf(request.getOffsetsList()));
-            case KIND_START -> new QueueAdminCommand.Start();
+            case KIND_DESCRIBE -> new QueuePartitionAdminOperation.Describe();
+            case KIND_EXPLAIN -> new QueuePartitionAdminOperation.Explain(key);
+            case KIND_RETRY -> new QueuePartitionAdminOperation.Retry(key);
+            case KIND_REDRIVE -> new QueuePartitionAdminOperation.Redrive(List.copyOf(request.getOffsetsList()));
+            case KIND_START -> new QueuePartitionAdminOperation.Start();
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("the command has no kind");
         };
     }
@@ -153,10 +153,10 @@ final class QueueServiceCodec {
     static QueuePartitionReport report(QueueAdminResult report) {
         if (report.error() != ErrorCode.NONE) {
             return QueuePartitionReport.newBuilder()
-                    .setFailure(ProtoFailures.of(report.error(), report.message()))
+                    .setFailure(GrpcItemFailureBuilder.of(report.error(), report.message()))
                     .build();
         }
-        QueueStatus status = report.status();
+        QueuePartitionStatus status = report.status();
         return QueuePartitionReport.newBuilder()
                 .setStartOffset(status.startOffset())
                 .setEndOffset(status.endOffset())
@@ -178,17 +178,17 @@ final class QueueServiceCodec {
                 .build();
     }
 
-    private static QueuePartitionReport.Unfinished unfinished(BlockingQueueRecord holdup) {
+    private static QueuePartitionReport.Unfinished unfinished(QueueRecordDiagnosis diagnosis) {
         QueuePartitionReport.Unfinished.Builder message = QueuePartitionReport.Unfinished.newBuilder()
-                .setOffset(holdup.offset())
-                .setCause(holdup.cause().name())
-                .setAttempts(holdup.attempts())
-                .setMember(holdup.member())
-                .setSinceMs(holdup.sinceMs())
-                .setUntilMs(holdup.untilMs())
-                .setBehind(holdup.behind())
-                .setReason(holdup.reason());
-        holdup.key().ifPresent(key -> message.setKey(ByteString.copyFrom(key.duplicate())));
+                .setOffset(diagnosis.offset())
+                .setCause(diagnosis.cause().name())
+                .setAttempts(diagnosis.attempts())
+                .setMember(diagnosis.member())
+                .setSinceMs(diagnosis.sinceMs())
+                .setUntilMs(diagnosis.untilMs())
+                .setBehind(diagnosis.behind())
+                .setReason(diagnosis.reason());
+        diagnosis.key().ifPresent(key -> message.setKey(ByteString.copyFrom(key.duplicate())));
         return message.build();
     }
 

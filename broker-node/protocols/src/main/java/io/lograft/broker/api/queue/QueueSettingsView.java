@@ -1,7 +1,7 @@
 package io.lograft.broker.api.queue;
 
 import io.lograft.broker.service.ClusterState;
-import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.QueueSettingTable;
@@ -16,18 +16,18 @@ import java.util.Optional;
 /**
  * Reads and checks the settings of queues and their topics, from this broker's metadata and configuration. Thread-safe.
  */
-public record QueueSettingsView(ClusterState state, SettingSources sources) {
+public record QueueSettingsView(ClusterState state, EffectiveSettingResolver sources) {
     private static final long FOR_EVER = -1;
 
     /** All settings of the queue, with this broker's defaults. */
     Map<String, String> settings(ClusterImage image, String queue) {
-        return SettingSources.values(sources.groupLayers(image, queue));
+        return EffectiveSettingResolver.values(sources.groupLayers(image, queue));
     }
 
     /** Returns the topic's retention time, or -1 if it deletes nothing by age or does not exist. */
     long retentionMs(Optional<TopicImage> topic) {
         Map<String, String> settings = topic.map(
-                        found -> SettingSources.values(sources.topicLayers(state.image(), found)))
+                        found -> EffectiveSettingResolver.values(sources.topicLayers(state.image(), found)))
                 .orElse(Map.of());
         String retention = settings.get(RetentionSettingTable.RETENTION_MS.topicKey());
         String cleanup = settings.getOrDefault(RetentionSettingTable.CLEANUP_POLICY.topicKey(), "");

@@ -40,9 +40,9 @@ public record RedriveOffsetCommitter(GroupCoordinatorService groups, PeerCalls p
                         FetchOffsetsRequest.newBuilder()
                                 .setGroupId(groupOf(queue))
                                 .build(),
-                        answer -> new RedriveEvent.Positions(
+                        response -> new RedriveEvent.Positions(
                                 Map.of(),
-                                answer.getOffsetsList().stream()
+                                response.getOffsetsList().stream()
                                         .collect(Collectors.toMap(
                                                 offset -> new PartitionId(
                                                         WireBytes.topicId(offset.getTopicId()), offset.getPartition()),
@@ -67,7 +67,7 @@ public record RedriveOffsetCommitter(GroupCoordinatorService groups, PeerCalls p
                         queue,
                         GroupServiceGrpc.getCommitOffsetsMethod(),
                         commit.build(),
-                        answer -> answer.getResultsList().stream()
+                        response -> response.getResultsList().stream()
                                 .filter(CommittedOffset::hasFailure)
                                 .<RedriveEvent>map(
                                         result -> new RedriveEvent.Failed(ErrorCodes.read(result.getFailure())))

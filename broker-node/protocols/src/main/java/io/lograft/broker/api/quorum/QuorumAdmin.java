@@ -2,7 +2,7 @@ package io.lograft.broker.api.quorum;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.service.quorum.QuorumView;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -47,11 +47,11 @@ public final class QuorumAdmin {
         CompletableFuture<Optional<Voter>> query(BrokerId broker);
     }
 
-    private final QuorumReader reader;
+    private final QuorumDescriber reader;
     private final VoterIdentities identities;
     private final VoterChanger changer;
 
-    public QuorumAdmin(QuorumReader reader, VoterIdentities identities, VoterChanger changer) {
+    public QuorumAdmin(QuorumDescriber reader, VoterIdentities identities, VoterChanger changer) {
         this.identities = identities;
         this.reader = reader;
         this.changer = changer;
@@ -62,7 +62,7 @@ public final class QuorumAdmin {
         CompletableFuture<Optional<QuorumView>> described =
                 request.getOwnViewOnly() ? CompletableFuture.completedFuture(reader.localView()) : reader.describe();
         GrpcUnaryResponder.respondLater(client, described.thenCompose(view -> {
-            DescribeQuorumResponse plain = QuorumMessages.toProto(view.orElseThrow(
+            DescribeQuorumResponse plain = QuorumStatusMessages.toProto(view.orElseThrow(
                     () -> new RequestFailedException(ErrorCode.CONTROLLER_UNAVAILABLE, reader.whyUnknown())));
             // A broker that requests the leader's view checks the unresponsive voters itself.
             return request.getOwnViewOnly() ? CompletableFuture.completedFuture(plain) : withCauses(plain);
@@ -138,7 +138,7 @@ public final class QuorumAdmin {
             return;
         }
         changer.change(change.setTimeoutMs(timeoutMs == 0 ? CHANGE_MS : timeoutMs))
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     if (failure != null) {
                         RemoteError error = GrpcErrors.of(failure);
                         client.onError(GrpcErrors.exception(error.code(), error.message(), error.details()));
@@ -147,8 +147,8 @@ public final class QuorumAdmin {
                     GrpcUnaryResponder.respond(
                             client,
                             ChangeQuorumResponse.newBuilder()
-                                    .setLeaderId(answer.getControllerId())
-                                    .addAllVoters(answer.getVoters().getVotersList().stream()
+                                    .setLeaderId(response.getControllerId())
+                                    .addAllVoters(response.getVoters().getVotersList().stream()
                                             .map(Voter::parse)
                                             .map(Voter::address)
                                             .map(VoterAddress::toString)

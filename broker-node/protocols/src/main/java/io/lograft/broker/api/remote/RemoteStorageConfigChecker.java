@@ -23,23 +23,23 @@ public record RemoteStorageConfigChecker(BrokerId self, boolean hasStore, PeerCa
      * reports those later.
      */
     public CompletableFuture<List<BrokerId>> brokersWithoutStore(ClusterImage image) {
-        Map<BrokerId, CompletableFuture<Boolean>> answers = new TreeMap<>();
+        Map<BrokerId, CompletableFuture<Boolean>> responses = new TreeMap<>();
         for (BrokerImage broker : image.replicaBrokers()) {
             if (broker.id().equals(self)) {
-                answers.put(self, CompletableFuture.completedFuture(!hasStore));
+                responses.put(self, CompletableFuture.completedFuture(!hasStore));
             } else if (broker.isLive()) {
-                answers.put(broker.id(), lacksStore(broker.id()));
+                responses.put(broker.id(), lacksStore(broker.id()));
             }
         }
-        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-                .thenApply(all -> answers.keySet().stream()
-                        .filter(broker -> answers.get(broker).join())
+        return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
+                .thenApply(all -> responses.keySet().stream()
+                        .filter(broker -> responses.get(broker).join())
                         .toList());
     }
 
     private CompletableFuture<Boolean> lacksStore(BrokerId broker) {
         return peers.call(broker, RemoteStorageServiceGrpc.getDescribeStorageMethod(), REQUEST)
-                .thenApply(answer -> answer.getBrokers(0).getUrl().isEmpty())
+                .thenApply(response -> response.getBrokers(0).getUrl().isEmpty())
                 .exceptionally(silent -> false);
     }
 }

@@ -55,9 +55,9 @@ public record RestorePointPeerClient(PeerCalls peers) {
                 .toList();
     }
 
-    static ReadPointPartsResponse response(List<PartitionResponse> answers) {
+    static ReadPointPartsResponse response(List<PartitionResponse> responses) {
         ReadPointPartsResponse.Builder response = ReadPointPartsResponse.newBuilder();
-        for (PartitionResponse answer : answers) {
+        for (PartitionResponse answer : responses) {
             PointPart.Builder part = response.addPartsBuilder()
                     .setTopicId(WireBytes.topicId(answer.partition().topic()))
                     .setPartition(answer.partition().partition())

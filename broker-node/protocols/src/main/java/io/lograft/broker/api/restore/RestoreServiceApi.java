@@ -10,8 +10,8 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.RestoreFailures;
 import io.lograft.broker.remote.restore.TopicRestore;
-import io.lograft.broker.service.AccessChangeService;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.command.MetadataCommand;
@@ -42,12 +42,15 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
 
     private final TopicRestore topics;
     private final ClusterRestore cluster;
-    private final AccessChangeService access;
-    private final CommandSubmitter deletions;
+    private final UserAclQuotaChangeService access;
+    private final MetadataCommandSubmitter deletions;
     private final Semaphore slots = new Semaphore(CALLS_MAX);
 
     public RestoreServiceApi(
-            TopicRestore topics, ClusterRestore cluster, AccessChangeService access, CommandSubmitter deletions) {
+            TopicRestore topics,
+            ClusterRestore cluster,
+            UserAclQuotaChangeService access,
+            MetadataCommandSubmitter deletions) {
         this.topics = topics;
         this.cluster = cluster;
         this.access = access;

@@ -2,8 +2,8 @@ package io.lograft.broker.api.storage;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.ProtoFailures;
-import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -28,11 +28,11 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
     private static final long RELAY_MS_MAX = 10_000;
 
     private final BrokerId self;
-    private final LogDirectoryOperations local;
+    private final LogDirectoryAdminOperations local;
     private final PeerCalls peers;
 
     /** Creates a service that serves requests about this broker, and forwards the others. */
-    public LogDirectoryServiceApi(BrokerId self, LogDirectoryOperations local, PeerCalls peers) {
+    public LogDirectoryServiceApi(BrokerId self, LogDirectoryAdminOperations local, PeerCalls peers) {
         this.self = self;
         this.local = local;
         this.peers = peers;
@@ -87,9 +87,9 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         }
     }
 
-    private DescribeLogDirectoriesResponse response(List<LogDirectoryOperations.Directory> directories) {
+    private DescribeLogDirectoriesResponse response(List<LogDirectoryAdminOperations.Directory> directories) {
         DescribeLogDirectoriesResponse.Builder response = DescribeLogDirectoriesResponse.newBuilder();
-        for (LogDirectoryOperations.Directory directory : directories) {
+        for (LogDirectoryAdminOperations.Directory directory : directories) {
             response.addDirectories(LogDirectory.newBuilder()
                     .setPath(directory.path())
                     .setDirectoryId(directory.id())
@@ -103,7 +103,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         return response.build();
     }
 
-    private static ReplicaMove.Builder move(LogDirectoryOperations.Move move) {
+    private static ReplicaMove.Builder move(LogDirectoryAdminOperations.Move move) {
         ReplicaMove.Builder message = ReplicaMove.newBuilder()
                 .setTopic(move.partition().topic())
                 .setPartition(move.partition().partition())
@@ -113,11 +113,11 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
                 .setCopiedBytes(move.copiedBytes())
                 .setTotalBytes(move.totalBytes());
         Optional<MetadataCommandReply> failure = move.failure();
-        failure.ifPresent(reply -> message.setFailure(ProtoFailures.of(reply)));
+        failure.ifPresent(reply -> message.setFailure(GrpcItemFailureBuilder.of(reply)));
         return message;
     }
 
-    private static LogDirectoryState state(LogDirectoryOperations.State state) {
+    private static LogDirectoryState state(LogDirectoryAdminOperations.State state) {
         return switch (state) {
             case ONLINE -> LogDirectoryState.LOG_DIRECTORY_STATE_ONLINE;
             case FULL -> LogDirectoryState.LOG_DIRECTORY_STATE_FULL;
@@ -125,7 +125,7 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
         };
     }
 
-    private static ReplicaMoveState state(LogDirectoryOperations.MoveState state) {
+    private static ReplicaMoveState state(LogDirectoryAdminOperations.MoveState state) {
         return switch (state) {
             case WAITING -> ReplicaMoveState.REPLICA_MOVE_STATE_WAITING;
             case COPYING -> ReplicaMoveState.REPLICA_MOVE_STATE_COPYING;

@@ -1,9 +1,9 @@
 package io.lograft.broker.api.transaction;
 
 import io.lograft.broker.api.group.GroupRequestDecoder;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -24,17 +24,17 @@ final class TransactionMessages {
 
     private TransactionMessages() {}
 
-    static ProducerEpoch producer(TransactionHandle handle) {
+    static TransactionalProducerIdAndEpoch producer(TransactionHandle handle) {
         if (handle.getProducerId() < 0
                 || handle.getProducerEpoch() < 0
                 || handle.getProducerEpoch() > Short.MAX_VALUE) {
             throw new IllegalArgumentException("producer id " + handle.getProducerId() + " with epoch "
                     + handle.getProducerEpoch() + " is not one that a coordinator gives");
         }
-        return new ProducerEpoch(handle.getProducerId(), (short) handle.getProducerEpoch());
+        return new TransactionalProducerIdAndEpoch(handle.getProducerId(), (short) handle.getProducerEpoch());
     }
 
-    static TransactionHandle handle(String transactionalId, ProducerEpoch producer) {
+    static TransactionHandle handle(String transactionalId, TransactionalProducerIdAndEpoch producer) {
         return TransactionHandle.newBuilder()
                 .setTransactionalId(transactionalId)
                 .setProducerId(producer.producerId())

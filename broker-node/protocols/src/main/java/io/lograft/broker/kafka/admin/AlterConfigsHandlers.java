@@ -1,15 +1,15 @@
 package io.lograft.broker.kafka.admin;
 
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
-import io.lograft.broker.kafka.mapping.DuplicateKeyFinder;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
+import io.lograft.broker.kafka.mapping.RequestDuplicateKeyFinder;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
 import io.lograft.broker.service.DynamicConfigService;
-import io.lograft.broker.service.SettingLimits;
-import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.SettingSources.Layered;
+import io.lograft.broker.service.EffectiveSettingResolver;
+import io.lograft.broker.service.EffectiveSettingResolver.Layered;
+import io.lograft.broker.service.SettingLimitChecker;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -52,7 +52,7 @@ public final class AlterConfigsHandlers {
     private final TopicAdminService topics;
     private final MetadataCommandBatchFactory batches;
     private final DynamicConfigService others;
-    private final SettingSources sources;
+    private final EffectiveSettingResolver sources;
     private final DeadLetterTopicAuthorizer deadLetters;
 
     public AlterConfigsHandlers(
@@ -60,7 +60,7 @@ public final class AlterConfigsHandlers {
             TopicAdminService topics,
             MetadataCommandBatchFactory batches,
             DynamicConfigService others,
-            SettingSources sources,
+            EffectiveSettingResolver sources,
             DeadLetterTopicAuthorizer deadLetters) {
         this.cluster = cluster;
         this.topics = topics;
@@ -77,7 +77,7 @@ public final class AlterConfigsHandlers {
         List<CompletableFuture<AlterConfigsResponseData.AlterConfigsResourceResponse>> results = new ArrayList<>();
         Function<AlterConfigsRequestData.AlterConfigsResource, Resource> named =
                 each -> new Resource(each.resourceType(), each.resourceName());
-        Set<Resource> repeated = DuplicateKeyFinder.in(request.resources(), named);
+        Set<Resource> repeated = RequestDuplicateKeyFinder.in(request.resources(), named);
         for (AlterConfigsRequestData.AlterConfigsResource resource : request.resources()) {
             Map<String, String> set = new HashMap<>();
             resource.configs().stream()
@@ -88,7 +88,8 @@ public final class AlterConfigsHandlers {
             removed.removeAll(set.keySet());
             results.add(rejectDuplicates(
                             repeated.contains(named.apply(resource)),
-                            DuplicateKeyFinder.in(resource.configs(), AlterConfigsRequestData.AlterableConfig::name))
+                            RequestDuplicateKeyFinder.in(
+                                    resource.configs(), AlterConfigsRequestData.AlterableConfig::name))
                     .orElseGet(() -> alter(
                             call,
                             batch,
@@ -104,7 +105,7 @@ public final class AlterConfigsHandlers {
                             .setErrorMessage(reply.isOk() ? null : reply.message())));
         }
         batch.send();
-        call.answerWith(KafkaRequestContext.all(results, all -> new AlterConfigsResponseData().setResponses(all)));
+        call.respondWith(KafkaRequestContext.all(results, all -> new AlterConfigsResponseData().setResponses(all)));
     }
 
     public void change(KafkaRequestContext call) {
@@ -113,7 +114,7 @@ public final class AlterConfigsHandlers {
         List<CompletableFuture<IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse>> results =
                 new ArrayList<>();
         Function<AlterConfigsResource, Resource> named = each -> new Resource(each.resourceType(), each.resourceName());
-        Set<Resource> repeated = DuplicateKeyFinder.in(request.resources(), named);
+        Set<Resource> repeated = RequestDuplicateKeyFinder.in(request.resources(), named);
         for (AlterConfigsResource resource : request.resources()) {
             Map<String, String> set = new HashMap<>();
             Set<String> removed = new HashSet<>();
@@ -138,7 +139,7 @@ public final class AlterConfigsHandlers {
             }
             results.add(rejectDuplicates(
                             repeated.contains(named.apply(resource)),
-                            DuplicateKeyFinder.in(resource.configs(), AlterableConfig::name))
+                            RequestDuplicateKeyFinder.in(resource.configs(), AlterableConfig::name))
                     .orElseGet(() -> alter(
                             call,
                             batch,
@@ -150,7 +151,7 @@ public final class AlterConfigsHandlers {
                     .thenApply(reply -> result(resource, reply)));
         }
         batch.send();
-        call.answerWith(
+        call.respondWith(
                 KafkaRequestContext.all(results, all -> new IncrementalAlterConfigsResponseData().setResponses(all)));
     }
 
@@ -204,8 +205,8 @@ public final class AlterConfigsHandlers {
                 .flatMap(setting -> setting.layers().stream())
                 // The request may be about other brokers than this one.
                 .filter(layer -> resource.resourceType() == KafkaProtocolConstants.TOPIC_CONFIG
-                        || layer.source() != SettingSources.Source.THIS_BROKER)
-                .map(SettingSources.Layer::plain)
+                        || layer.source() != EffectiveSettingResolver.Source.THIS_BROKER)
+                .map(EffectiveSettingResolver.Layer::plain)
                 .findFirst()
                 .orElse("");
         return overrides(resource.resourceType(), resource.resourceName()).getOrDefault(key, inherited);
@@ -250,7 +251,7 @@ public final class AlterConfigsHandlers {
             return topics.in(batch).alter(name, set, removed, validateOnly);
         }
         if (type == KafkaProtocolConstants.GROUP_CONFIG) {
-            Optional<MetadataCommandReply> refusal = SettingLimits.refusalOfSession(sources, set);
+            Optional<MetadataCommandReply> refusal = SettingLimitChecker.refusalOfSession(sources, set);
             if (refusal.isPresent()) {
                 return CompletableFuture.completedFuture(refusal.get());
             }

@@ -8,11 +8,11 @@ import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.AclAndUserExportCodec;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.EffectiveSettingResolver;
+import io.lograft.broker.service.EffectiveSettingResolver.Layered;
+import io.lograft.broker.service.EffectiveSettingResolver.Source;
 import io.lograft.broker.service.MirrorLinkSettings;
-import io.lograft.broker.service.SettingSources;
-import io.lograft.broker.service.SettingSources.Layered;
-import io.lograft.broker.service.SettingSources.Source;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingType;
 import java.util.ArrayList;
@@ -37,9 +37,9 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
     static final String UNSUPPORTED_TYPE_MESSAGE = "only topics, brokers and groups have settings";
 
     private final KafkaMetadataView cluster;
-    private final SettingSources sources;
+    private final EffectiveSettingResolver sources;
 
-    public DescribeConfigsHandler(KafkaMetadataView cluster, SettingSources sources) {
+    public DescribeConfigsHandler(KafkaMetadataView cluster, EffectiveSettingResolver sources) {
         this.cluster = cluster;
         this.sources = sources;
     }
@@ -72,7 +72,7 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
             }
             response.results().add(result);
         }
-        call.answer(response);
+        call.respond(response);
     }
 
     /**
@@ -80,7 +80,7 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
      * enforced yet.
      */
     private void exportAccess(Caller caller, DescribeConfigsResult result) {
-        boolean isAllowed = AccessChangeService.refusalOf(caller).isEmpty()
+        boolean isAllowed = UserAclQuotaChangeService.refusalOf(caller).isEmpty()
                 && caller.authorizer()
                         .acls()
                         .decide(caller.identity(), Operation.ALTER_ACCESS, Resource.CLUSTER)

@@ -40,7 +40,7 @@ public final class ListConfigResourcesHandler implements KafkaRequestHandler {
                     .forEach(name -> response.configResources()
                             .add(new ConfigResource().setResourceType(type).setResourceName(name)));
         }
-        call.answer(response);
+        call.respond(response);
     }
 
     private List<String> names(byte type) {

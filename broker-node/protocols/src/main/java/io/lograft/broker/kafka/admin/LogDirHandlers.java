@@ -3,10 +3,10 @@ package io.lograft.broker.kafka.admin;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.broker.service.LogDirectoryOperations;
-import io.lograft.broker.service.LogDirectoryOperations.Directory;
-import io.lograft.broker.service.LogDirectoryOperations.Move;
-import io.lograft.broker.service.LogDirectoryOperations.MoveState;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
+import io.lograft.broker.service.LogDirectoryAdminOperations.Directory;
+import io.lograft.broker.service.LogDirectoryAdminOperations.Move;
+import io.lograft.broker.service.LogDirectoryAdminOperations.MoveState;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -41,9 +41,9 @@ public final class LogDirHandlers {
     private static final long LAG_UNKNOWN = -1;
 
     private final KafkaMetadataView cluster;
-    private final LogDirectoryOperations directories;
+    private final LogDirectoryAdminOperations directories;
 
-    public LogDirHandlers(KafkaMetadataView cluster, LogDirectoryOperations directories) {
+    public LogDirHandlers(KafkaMetadataView cluster, LogDirectoryAdminOperations directories) {
         this.cluster = cluster;
         this.directories = directories;
     }
@@ -56,7 +56,7 @@ public final class LogDirHandlers {
             return request.topics() == null
                     || (topic != null && topic.partitions().contains(partition.partition()));
         };
-        call.answerWith(directories
+        call.respondWith(directories
                 .directories()
                 .thenApply(all -> new DescribeLogDirsResponseData()
                         .setResults(all.stream()
@@ -84,7 +84,7 @@ public final class LogDirHandlers {
                                 .setOffsetLag(LAG_UNKNOWN));
             }
         }
-        boolean isOffline = directory.state() == LogDirectoryOperations.State.OFFLINE;
+        boolean isOffline = directory.state() == LogDirectoryAdminOperations.State.OFFLINE;
         return new DescribeLogDirsResult()
                 .setLogDir(directory.path())
                 .setErrorCode(isOffline ? Errors.KAFKA_STORAGE_ERROR.code() : 0)
@@ -107,7 +107,7 @@ public final class LogDirHandlers {
 
     public void move(KafkaRequestContext call) {
         AlterReplicaLogDirsRequestData request = call.request();
-        call.answerWith(directories
+        call.respondWith(directories
                 .directories()
                 // In a broker that stops, no directory can be used.
                 .handle((all, stopping) -> Optional.ofNullable(all))
@@ -156,7 +156,7 @@ public final class LogDirHandlers {
         if (target.isEmpty()) {
             return Optional.of(Errors.LOG_DIR_NOT_FOUND);
         }
-        if (target.get().state() == LogDirectoryOperations.State.OFFLINE) {
+        if (target.get().state() == LogDirectoryAdminOperations.State.OFFLINE) {
             return Optional.of(Errors.KAFKA_STORAGE_ERROR);
         }
         if (partition < 0

@@ -5,8 +5,8 @@ import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.control.DynamicSettings;
 import io.lograft.metadata.image.PartitionImage;
@@ -61,9 +61,10 @@ public final class PartitionAdminHandlers {
 
     public void elect(KafkaRequestContext call) {
         ElectLeadersRequestData request = call.request();
-        ElectionKind election = request.electionType() == UNCLEAN ? ElectionKind.UNCLEAN : ElectionKind.PREFERRED;
+        PartitionElectionKind election =
+                request.electionType() == UNCLEAN ? PartitionElectionKind.UNCLEAN : PartitionElectionKind.PREFERRED;
         if (request.electionType() != PREFERRED && request.electionType() != UNCLEAN) {
-            call.answer(new ElectLeadersResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
+            call.respond(new ElectLeadersResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
             return;
         }
         boolean isForAll = request.topicPartitions() == null;
@@ -86,7 +87,7 @@ public final class PartitionAdminHandlers {
             }
         });
         batch.send();
-        call.answerWith(
+        call.respondWith(
                 KafkaRequestContext.all(results, all -> new ElectLeadersResponseData().setReplicaElectionResults(all)));
     }
 
@@ -143,7 +144,7 @@ public final class PartitionAdminHandlers {
             outcomes.add(changes.reassign(
                     targets.subList(from, to), DynamicSettings.joiningBytesPerSecond(cluster.image()), false));
         }
-        call.answerWith(KafkaRequestContext.all(outcomes, PartitionAdminHandlers::reassigned));
+        call.respondWith(KafkaRequestContext.all(outcomes, PartitionAdminHandlers::reassigned));
     }
 
     /**
@@ -216,7 +217,7 @@ public final class PartitionAdminHandlers {
                                 .setPartitions(moves));
             }
         }
-        call.answer(response);
+        call.respond(response);
     }
 
     private static OngoingPartitionReassignment move(PartitionImage partition, Reassignment change) {

@@ -51,7 +51,7 @@ public final class RecordDeletionHandler implements KafkaRequestHandler {
                         partition));
             }
         }
-        call.answerWith(
+        call.respondWith(
                 CompletableFuture.allOf(open.toArray(CompletableFuture[]::new)).thenApply(done -> response));
     }
 

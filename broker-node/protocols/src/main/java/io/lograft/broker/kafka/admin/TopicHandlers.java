@@ -1,9 +1,9 @@
 package io.lograft.broker.kafka.admin;
 
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
-import io.lograft.broker.kafka.mapping.DuplicateKeyFinder;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
+import io.lograft.broker.kafka.mapping.RequestDuplicateKeyFinder;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicCommandBatch;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -62,7 +62,7 @@ public final class TopicHandlers {
 
     public void create(KafkaRequestContext call) {
         CreateTopicsRequestData request = call.request();
-        Set<String> repeated = DuplicateKeyFinder.in(request.topics(), CreatableTopic::name);
+        Set<String> repeated = RequestDuplicateKeyFinder.in(request.topics(), CreatableTopic::name);
         List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
         TopicCommandBatch batch = batches.begin(request.timeoutMs());
         TopicAdminService changes = topicChanges.in(batch);
@@ -73,7 +73,7 @@ public final class TopicHandlers {
                             : create(changes, topic, request.validateOnly()));
         }
         batch.send();
-        call.answerWith(KafkaRequestContext.all(results, all -> {
+        call.respondWith(KafkaRequestContext.all(results, all -> {
             CreateTopicsResponseData response = new CreateTopicsResponseData();
             all.forEach(result -> response.topics().add(result));
             return response;
@@ -191,7 +191,7 @@ public final class TopicHandlers {
         List<CompletableFuture<DeletableTopicResult>> results =
                 topics.stream().map(topic -> delete(changes, topic)).toList();
         batch.send();
-        call.answerWith(KafkaRequestContext.all(results, all -> {
+        call.respondWith(KafkaRequestContext.all(results, all -> {
             DeleteTopicsResponseData response = new DeleteTopicsResponseData();
             all.forEach(result -> response.responses().add(result));
             return response;
@@ -218,7 +218,7 @@ public final class TopicHandlers {
         List<CompletableFuture<CreatePartitionsTopicResult>> results = new ArrayList<>();
         TopicCommandBatch batch = batches.begin(request.timeoutMs());
         TopicAdminService changes = topicChanges.in(batch);
-        Set<String> repeated = DuplicateKeyFinder.in(request.topics(), CreatePartitionsTopic::name);
+        Set<String> repeated = RequestDuplicateKeyFinder.in(request.topics(), CreatePartitionsTopic::name);
         for (CreatePartitionsTopic topic : request.topics()) {
             if (repeated.contains(topic.name())) {
                 results.add(CompletableFuture.completedFuture(new CreatePartitionsTopicResult()
@@ -241,7 +241,7 @@ public final class TopicHandlers {
         } else {
             batch.send();
         }
-        call.answerWith(KafkaRequestContext.all(results, all -> new CreatePartitionsResponseData().setResults(all)));
+        call.respondWith(KafkaRequestContext.all(results, all -> new CreatePartitionsResponseData().setResults(all)));
     }
 
     private CompletableFuture<MetadataCommandReply> addPartitions(

@@ -12,7 +12,7 @@ public record UnregisterBrokerHandler(PartitionAdminService changes) implements 
     @Override
     public void handle(KafkaRequestContext call) {
         UnregisterBrokerRequestData request = call.request();
-        call.answerWith(changes.forgetBroker(request.brokerId())
+        call.respondWith(changes.forgetBroker(request.brokerId())
                 .thenApply(reply -> new UnregisterBrokerResponseData()
                         .setErrorCode(KafkaErrors.code(call.api(), reply.error()))
                         .setErrorMessage(reply.isOk() ? null : reply.message())));

@@ -56,7 +56,7 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
         ApiVersionsResponseData response = new ApiVersionsResponseData();
         if (call.request() instanceof ApiVersionsV5Request request
                 && request.isMisrouted(cluster.image().clusterId(), cluster.self())) {
-            call.answer(response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
+            call.respond(response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
             return;
         }
         if (!call.isParsed()) {
@@ -87,7 +87,7 @@ public final class ApiVersionsHandler implements KafkaRequestHandler {
         if (cluster.image().supports(Feature.QUEUES)) {
             addFeature(response, "share.version", SHARE_VERSION);
         }
-        call.answer(response);
+        call.respond(response);
     }
 
     /** Adds a feature with its single, fixed level. Older response versions omit these fields. */

@@ -31,7 +31,7 @@ public final class DescribeClusterHandler implements KafkaRequestHandler {
                         .orElse(cluster.self())
                         .value());
         if (request.endpointType() != BROKERS) {
-            call.answer(response.setErrorCode(Errors.UNSUPPORTED_ENDPOINT_TYPE.code())
+            call.respond(response.setErrorCode(Errors.UNSUPPORTED_ENDPOINT_TYPE.code())
                     .setErrorMessage("every process here is a broker"));
             return;
         }
@@ -47,6 +47,6 @@ public final class DescribeClusterHandler implements KafkaRequestHandler {
                                         .setIsFenced(broker.fenced())));
             }
         }
-        call.answer(response);
+        call.respond(response);
     }
 }

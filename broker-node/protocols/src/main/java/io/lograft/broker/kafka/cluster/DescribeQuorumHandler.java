@@ -3,7 +3,7 @@ package io.lograft.broker.kafka.cluster;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.service.quorum.QuorumView;
 import io.lograft.broker.service.quorum.QuorumView.VoterView;
 import io.lograft.model.AddressText;
@@ -29,16 +29,16 @@ public final class DescribeQuorumHandler implements KafkaRequestHandler {
     /** The first version that has the addresses of voters. */
     private static final int FIRST_VERSION_WITH_ADDRESSES = 2;
 
-    private final QuorumReader quorum;
+    private final QuorumDescriber quorum;
 
-    public DescribeQuorumHandler(QuorumReader quorum) {
+    public DescribeQuorumHandler(QuorumDescriber quorum) {
         this.quorum = quorum;
     }
 
     @Override
     public void handle(KafkaRequestContext call) {
         DescribeQuorumRequestData request = call.request();
-        call.answerWith(quorum.describe().thenApply(view -> {
+        call.respondWith(quorum.describe().thenApply(view -> {
             DescribeQuorumResponseData response = new DescribeQuorumResponseData();
             if (view.isEmpty()) {
                 return response.setErrorCode(KafkaErrors.code(call.api(), ErrorCode.CONTROLLER_UNAVAILABLE))

@@ -67,7 +67,7 @@ public final class DescribeTopicPartitionsHandler implements KafkaRequestHandler
         page.response.topics().stream()
                 .filter(topic -> denied.contains(topic.name()))
                 .forEach(topic -> topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
-        call.answer(page.response);
+        call.respond(page.response);
     }
 
     /** Builds one page of the response. */

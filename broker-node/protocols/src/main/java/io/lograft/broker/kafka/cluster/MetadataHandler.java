@@ -76,7 +76,7 @@ public final class MetadataHandler implements KafkaRequestHandler {
                 createUnknown(call.caller(), response);
             }
         }
-        call.answer(response);
+        call.respond(response);
     }
 
     private void createUnknown(Caller caller, MetadataResponseData response) {

@@ -139,11 +139,11 @@ public final class IncrementalFetchSession {
 
     private void add(List<FetchTopic> topics) {
         for (FetchTopic topic : topics) {
-            for (FetchPartition asked : topic.partitions()) {
+            for (FetchPartition requested : topic.partitions()) {
                 cachedPartitions.computeIfAbsent(
-                                new Key(topic.topic(), topic.topicId(), asked.partition()),
-                                key -> new CachedPartition(asked))
-                        .requested = asked;
+                                new Key(topic.topic(), topic.topicId(), requested.partition()),
+                                key -> new CachedPartition(requested))
+                        .requested = requested;
             }
         }
     }

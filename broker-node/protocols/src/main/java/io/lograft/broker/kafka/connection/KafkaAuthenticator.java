@@ -12,8 +12,8 @@ import io.lograft.broker.access.login.SaslMechanisms;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.ConnectionPermit;
 import io.lograft.broker.transport.GrpcOnKafkaPortDetector;
-import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
 import io.lograft.model.Failure;
@@ -80,7 +80,7 @@ public final class KafkaAuthenticator {
                 ? internet.getAddress().getHostAddress()
                 : "";
         int port = connection.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
-        this.meters = new ConnectionMeters(authorizer.clients(), ClientKey.KAFKA, host, port);
+        this.meters = new ConnectionMeters(authorizer.clients(), ClientUsageKey.KAFKA, host, port);
         identify(CallerIdentity.anonymous(host));
     }
 
@@ -201,7 +201,7 @@ public final class KafkaAuthenticator {
                     PROTOCOL, host, hasFailed ? AFTER_FAILURE : mechanisms.refuse(mechanism, transport, host));
         }
         expectsRawSasl = isOffered && call.version() == 0;
-        call.answer(new SaslHandshakeResponseData()
+        call.respond(new SaslHandshakeResponseData()
                 .setMechanisms(offered)
                 .setErrorCode((isOffered ? Errors.NONE : Errors.UNSUPPORTED_SASL_MECHANISM).code()));
     }
@@ -220,7 +220,7 @@ public final class KafkaAuthenticator {
                 long lifeMs = identity.expiresMs() == CallerIdentity.NEVER
                         ? 0
                         : Math.max(1, identity.expiresMs() - authorizer.clock().wallMs());
-                call.answer(response.setAuthBytes(answer.map(Utils::toArray).orElseGet(() -> new byte[0]))
+                call.respond(response.setAuthBytes(answer.map(Utils::toArray).orElseGet(() -> new byte[0]))
                         .setSessionLifetimeMs(lifeMs));
                 return;
             }
@@ -230,7 +230,7 @@ public final class KafkaAuthenticator {
                 connection.close();
             } else {
                 call.finished().thenRun(connection::close);
-                call.answer(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
+                call.respond(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
                         .setErrorMessage(refusal.message()));
             }
         });
@@ -263,9 +263,9 @@ public final class KafkaAuthenticator {
             begin(SaslMechanisms.GSSAPI);
             expectsRawSasl = true;
         }
-        return step(Utils.toArray(frame)).handle((answer, failure) -> {
+        return step(Utils.toArray(frame)).handle((response, failure) -> {
             if (failure == null) {
-                answer.ifPresent(bytes -> connection.writeAndFlush(
+                response.ifPresent(bytes -> connection.writeAndFlush(
                         Unpooled.buffer().writeInt(bytes.remaining()).writeBytes(bytes)));
             } else {
                 connection.close();
@@ -292,7 +292,7 @@ public final class KafkaAuthenticator {
                         },
                         connection.eventLoop())
                 .whenCompleteAsync(
-                        (answer, failure) -> {
+                        (response, failure) -> {
                             if (failure != null) {
                                 hasFailed = true;
                                 credentialAuth.failed(PROTOCOL, host, RequestFailedException.in(failure));

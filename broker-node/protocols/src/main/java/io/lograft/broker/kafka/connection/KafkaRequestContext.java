@@ -39,7 +39,7 @@ public final class KafkaRequestContext {
     private final CompletableFuture<Void> blockingOthers = new CompletableFuture<>();
     private final long arrivedNs = System.nanoTime();
     private volatile boolean isReady;
-    private ApiMessage answer;
+    private ApiMessage response;
     private Caller caller;
     private Consumer<ApiMessage> amendments = message -> {};
 
@@ -116,7 +116,7 @@ public final class KafkaRequestContext {
                     + api.oldestVersion() + " to " + api.latestVersion(false));
         }
         try {
-            BoundedRequestReader fields = new BoundedRequestReader(frame);
+            BoundedKafkaRequestReader fields = new BoundedKafkaRequestReader(frame);
             RequestHeaderData header = new RequestHeaderData(fields, api.requestHeaderVersion(version));
             if (isAddressed) {
                 ApiMessage request = new ApiVersionsV5Request(fields);
@@ -218,20 +218,20 @@ public final class KafkaRequestContext {
     }
 
     /** Sets the response. Any thread. */
-    public void answer(ApiMessage message) {
+    public void respond(ApiMessage message) {
         if (!isAnswered.compareAndSet(false, true)) {
             throw new IllegalStateException(api.name + " is answered twice");
         }
-        answer = message;
+        response = message;
         isReady = true;
         connection.ready();
     }
 
     /** Sets the response when the future completes, or fails the connection. Any thread. */
-    public void answerWith(CompletableFuture<? extends ApiMessage> future) {
+    public void respondWith(CompletableFuture<? extends ApiMessage> future) {
         future.whenComplete((message, failure) -> {
             if (failure == null) {
-                answer(message);
+                respond(message);
             } else {
                 connection.fail(failure);
             }
@@ -239,15 +239,15 @@ public final class KafkaRequestContext {
     }
 
     /** Combines the results of several parts, once all are there. */
-    public static <T, A> CompletableFuture<A> all(List<CompletableFuture<T>> parts, Function<List<T>, A> answer) {
+    public static <T, A> CompletableFuture<A> all(List<CompletableFuture<T>> parts, Function<List<T>, A> response) {
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(done -> answer.apply(
+                .thenApply(done -> response.apply(
                         parts.stream().map(CompletableFuture::join).collect(Collectors.toCollection(ArrayList::new))));
     }
 
     /** Completes the request without a response, because the client expects none. Any thread. */
     public void end() {
-        answer(null);
+        respond(null);
     }
 
     boolean isReady() {
@@ -256,12 +256,12 @@ public final class KafkaRequestContext {
 
     /** Returns the response, or null if the request gets none. */
     public ApiMessage response() {
-        return answer;
+        return response;
     }
 
     /** Applies the amendments and returns the response. Call once, on the network loop. */
     ApiMessage amendedResponse() {
-        amendments.accept(answer);
-        return answer;
+        amendments.accept(response);
+        return response;
     }
 }

@@ -15,9 +15,9 @@ import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.AbortedBatches;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -59,7 +59,7 @@ final class DelayedFetch {
     private final FetchRequestData request;
     private final IncrementalFetchSession session;
     private final FetchStartPosition.Style style;
-    private final ReadBuffers.Loan loan;
+    private final FetchBufferPool.Loan loan;
     private final TenantFairSharePool.Lease lease;
     private final FetchResponseData response = new FetchResponseData();
     private final List<Position> positions = new ArrayList<>();
@@ -79,14 +79,14 @@ final class DelayedFetch {
     /** Where a partition is read. */
     private static final class Position {
         final PartitionId id;
-        final ReadCursor cursor;
+        final PartitionFetchCursor cursor;
         final PartitionData result;
         final List<ByteBuffer> slices = new ArrayList<>();
         AbortedBatches aborted = AbortedBatches.NONE;
         int bytes;
         int bytesLeft;
 
-        Position(PartitionId id, ReadCursor cursor, PartitionData result, FetchPartition requested) {
+        Position(PartitionId id, PartitionFetchCursor cursor, PartitionData result, FetchPartition requested) {
             this.id = id;
             this.cursor = cursor;
             this.result = result;
@@ -112,7 +112,7 @@ final class DelayedFetch {
         Errors refusal =
                 session.begin(request, call.version() >= FIRST_VERSION_WITH_TOPIC_IDS ? Naming.IDS : Naming.NAMES);
         if (refusal != Errors.NONE) {
-            call.answer(response.setErrorCode(refusal.code()));
+            call.respond(response.setErrorCode(refusal.code()));
             return;
         }
         for (FetchTopic topic : session.topics(request)) {
@@ -238,7 +238,7 @@ final class DelayedFetch {
     }
 
     private void read(Position position) {
-        ReadCursor cursor = position.cursor;
+        PartitionFetchCursor cursor = position.cursor;
         boolean hasRecords = cursor.poll();
         if (position.result.preferredReadReplica() >= 0) {
             // The client gets only the bounds, and at once, so that it can go to the follower.
@@ -312,7 +312,7 @@ final class DelayedFetch {
             return;
         }
         int takenMax = bytesRead == 0 ? environment.memory().firstBatchBytesMax(lease) : room;
-        ReadCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
+        PartitionFetchCursor.Batches batches = position.cursor.read(Math.max(1, room), takenMax, loan);
         position.slices.addAll(batches.slices());
         position.aborted = position.aborted.and(batches.aborted());
         position.bytes += batches.sizeBytes();
@@ -343,7 +343,7 @@ final class DelayedFetch {
         environment.metrics().fetched(bytes);
         call.caller().charge(Quota.Kind.CONSUMER_BYTE_RATE, bytes);
         session.end(response);
-        call.answer(response);
+        call.respond(response);
     }
 
     /**

@@ -6,7 +6,7 @@ import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -18,7 +18,10 @@ public final class FetchHandler implements KafkaRequestHandler {
 
     /** The parts that all fetches share. */
     public record Environment(
-            KafkaMetadataView cluster, PartitionReader reader, FetchMemory memory, BrokerMetrics metrics) {}
+            KafkaMetadataView cluster,
+            PartitionFetchCursorFactory reader,
+            FetchMemoryLimiter memory,
+            BrokerMetrics metrics) {}
 
     private final Environment environment;
     private final EventLoopGroup loops;

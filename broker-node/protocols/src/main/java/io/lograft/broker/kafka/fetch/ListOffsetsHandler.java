@@ -61,7 +61,7 @@ public final class ListOffsetsHandler implements KafkaRequestHandler {
             }
             response.topics().add(result);
         }
-        call.answerWith(
+        call.respondWith(
                 CompletableFuture.allOf(open.toArray(CompletableFuture[]::new)).thenApply(done -> response));
     }
 

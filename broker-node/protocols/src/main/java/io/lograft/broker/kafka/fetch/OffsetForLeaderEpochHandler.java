@@ -51,7 +51,7 @@ public final class OffsetForLeaderEpochHandler implements KafkaRequestHandler {
             }
             response.topics().add(result);
         }
-        call.answerWith(
+        call.respondWith(
                 CompletableFuture.allOf(open.toArray(CompletableFuture[]::new)).thenApply(done -> response));
     }
 

@@ -1,10 +1,10 @@
 package io.lograft.broker.kafka.group;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.MemberRef;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
@@ -46,13 +46,13 @@ public final class ClassicMembershipHandlers {
         JoinGroupRequestData request = call.request();
         if (request.sessionTimeoutMs() <= 0) {
             // Only in the native API does 0 stand for the broker's default.
-            call.answer(notJoined(call, Errors.INVALID_SESSION_TIMEOUT.code(), request.memberId()));
+            call.respond(notJoined(call, Errors.INVALID_SESSION_TIMEOUT.code(), request.memberId()));
             return;
         }
         if (call.version() >= FIRST_VERSION_REQUIRING_ID
                 && request.memberId().isEmpty()
                 && KafkaProtocolConstants.orEmpty(request.groupInstanceId()).isEmpty()) {
-            call.answer(notJoined(call, Errors.MEMBER_ID_REQUIRED.code(), pendingIds.issue(call.clientId())));
+            call.respond(notJoined(call, Errors.MEMBER_ID_REQUIRED.code(), pendingIds.issue(call.clientId())));
             return;
         }
         boolean isPending = pendingIds.redeem(request.memberId());
@@ -60,7 +60,7 @@ public final class ClassicMembershipHandlers {
         int rebalanceMs = request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs();
         GroupRequest.Join join = new GroupRequest.Join(
                 request.groupId(),
-                new MemberIdentity(
+                new GroupMemberIdentity(
                         isPending ? "" : request.memberId(),
                         KafkaProtocolConstants.orEmpty(request.groupInstanceId()),
                         call.clientId(),
@@ -72,7 +72,7 @@ public final class ClassicMembershipHandlers {
                                 new GroupRequest.Protocol(protocol.name(), OpaqueBytes.of(protocol.metadata())))
                         .toList(),
                 isPending ? request.memberId() : "");
-        call.answerWith(groups.handle(join, call.finished()).thenApply(reply -> joined(call, request, reply)));
+        call.respondWith(groups.handle(join, call.finished()).thenApply(reply -> joined(call, request, reply)));
     }
 
     private static JoinGroupResponseData joined(
@@ -119,7 +119,7 @@ public final class ClassicMembershipHandlers {
                         .map(assigned ->
                                 new GroupRequest.Assignment(assigned.memberId(), OpaqueBytes.of(assigned.assignment())))
                         .toList());
-        call.answerWith(groups.handle(sync, call.finished()).thenApply(reply -> {
+        call.respondWith(groups.handle(sync, call.finished()).thenApply(reply -> {
             SyncGroupResponseData response = new SyncGroupResponseData()
                     .setProtocolType(request.protocolType())
                     .setProtocolName(request.protocolName());
@@ -133,14 +133,14 @@ public final class ClassicMembershipHandlers {
         HeartbeatRequestData request = call.request();
         MemberRef member = new MemberRef(
                 request.memberId(), KafkaProtocolConstants.orEmpty(request.groupInstanceId()), request.generationId());
-        call.answerWith(groups.handle(new GroupRequest.Heartbeat(request.groupId(), member), call.finished())
+        call.respondWith(groups.handle(new GroupRequest.Heartbeat(request.groupId(), member), call.finished())
                 .thenApply(reply -> new HeartbeatResponseData().setErrorCode(KafkaErrors.code(call.api(), reply))));
     }
 
     public void leave(KafkaRequestContext call) {
         LeaveGroupRequestData request = call.request();
         if (call.version() < FIRST_VERSION_WITH_BATCH_LEAVE) {
-            call.answerWith(leave(call, request.groupId(), request.memberId(), "")
+            call.respondWith(leave(call, request.groupId(), request.memberId(), "")
                     .thenApply(code -> new LeaveGroupResponseData().setErrorCode(code)));
             return;
         }
@@ -156,7 +156,7 @@ public final class ClassicMembershipHandlers {
                             .setGroupInstanceId(member.groupInstanceId())
                             .setErrorCode(code)));
         }
-        call.answerWith(KafkaRequestContext.all(left, ClassicMembershipHandlers::left));
+        call.respondWith(KafkaRequestContext.all(left, ClassicMembershipHandlers::left));
     }
 
     /**

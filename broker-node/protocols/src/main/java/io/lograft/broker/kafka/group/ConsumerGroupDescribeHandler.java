@@ -51,7 +51,7 @@ public final class ConsumerGroupDescribeHandler implements KafkaRequestHandler {
                 .map(group -> groups.handle(new GroupRequest.Describe(group), call.finished())
                         .thenApply(reply -> described(group, reply)))
                 .toList();
-        call.answerWith(
+        call.respondWith(
                 KafkaRequestContext.all(described, all -> new ConsumerGroupDescribeResponseData().setGroups(all)));
     }
 

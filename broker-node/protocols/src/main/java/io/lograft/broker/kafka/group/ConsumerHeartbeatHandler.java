@@ -1,11 +1,11 @@
 package io.lograft.broker.kafka.group;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat.Part;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
@@ -52,7 +52,7 @@ public final class ConsumerHeartbeatHandler implements KafkaRequestHandler {
         String pattern = request.subscribedTopicRegex() == null ? "" : request.subscribedTopicRegex();
         GroupRequest.ConsumerHeartbeat heartbeat = new GroupRequest.ConsumerHeartbeat(
                 request.groupId(),
-                new MemberIdentity(
+                new GroupMemberIdentity(
                         request.memberId(),
                         KafkaProtocolConstants.orEmpty(request.instanceId()),
                         call.clientId(),
@@ -67,7 +67,7 @@ public final class ConsumerHeartbeatHandler implements KafkaRequestHandler {
                 owned(request),
                 0,
                 unchanged(request));
-        call.answerWith(groups.handle(heartbeat, call.finished()).thenApply(reply -> response(request, reply)));
+        call.respondWith(groups.handle(heartbeat, call.finished()).thenApply(reply -> response(request, reply)));
     }
 
     private static Set<Part> unchanged(ConsumerGroupHeartbeatRequestData request) {

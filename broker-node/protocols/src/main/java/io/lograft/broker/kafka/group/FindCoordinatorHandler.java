@@ -52,7 +52,7 @@ public final class FindCoordinatorHandler implements KafkaRequestHandler {
                                 "only consumer groups and transactional ids have coordinators"));
                 })
                 .toList();
-        call.answerWith(KafkaRequestContext.all(found, all -> {
+        call.respondWith(KafkaRequestContext.all(found, all -> {
             if (call.version() >= KafkaProtocolConstants.BATCHED_FIND_COORDINATOR_VERSION) {
                 return new FindCoordinatorResponseData().setCoordinators(all);
             }

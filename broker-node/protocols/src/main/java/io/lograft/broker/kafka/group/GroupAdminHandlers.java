@@ -45,7 +45,7 @@ public final class GroupAdminHandlers {
         groups.list().whenComplete((found, failure) -> {
             ListGroupsResponseData response = new ListGroupsResponseData();
             if (failure != null) {
-                call.answer(response.setErrorCode(KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE)));
+                call.respond(response.setErrorCode(KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE)));
                 return;
             }
             for (GroupOverview each : found) {
@@ -60,7 +60,7 @@ public final class GroupAdminHandlers {
                                     .setGroupType(group.kind().toString()));
                 }
             }
-            call.answer(response);
+            call.respond(response);
         });
     }
 
@@ -82,7 +82,7 @@ public final class GroupAdminHandlers {
                 .map(group -> groups.handle(new GroupRequest.Describe(group), call.finished())
                         .thenApply(reply -> described(group, reply, call.version() >= FIRST_VERSION_WITH_NOT_FOUND)))
                 .toList();
-        call.answerWith(KafkaRequestContext.all(described, all -> new DescribeGroupsResponseData().setGroups(all)));
+        call.respondWith(KafkaRequestContext.all(described, all -> new DescribeGroupsResponseData().setGroups(all)));
     }
 
     private static DescribedGroup described(String groupId, GroupReply reply, boolean canBeUnknown) {
@@ -130,7 +130,7 @@ public final class GroupAdminHandlers {
                                 .setGroupId(group)
                                 .setErrorCode(KafkaErrors.code(call.api(), reply))))
                 .toList();
-        call.answerWith(KafkaRequestContext.all(deleted, all -> {
+        call.respondWith(KafkaRequestContext.all(deleted, all -> {
             DeleteGroupsResponseData response = new DeleteGroupsResponseData();
             all.forEach(result -> response.results().add(result));
             return response;

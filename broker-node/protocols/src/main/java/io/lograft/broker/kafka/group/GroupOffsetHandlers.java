@@ -86,7 +86,7 @@ public final class GroupOffsetHandlers {
                 request.generationIdOrMemberEpoch());
         GroupRequest commit = new GroupRequest.CommitOffsets(
                 request.groupId(), member, offsets, GroupRequest.CommitRules.ofKafka(request.retentionTimeMs()));
-        call.answerWith(groups.handle(commit, call.finished()).thenApply(reply -> {
+        call.respondWith(groups.handle(commit, call.finished()).thenApply(reply -> {
             for (int i = 0; i < partitionResults.size(); i++) {
                 partitionResults.get(i).setErrorCode(KafkaErrors.ofCommit(call.api(), reply, i));
             }
@@ -120,7 +120,7 @@ public final class GroupOffsetHandlers {
                                                         topic.name(), topic.topicId(), topic.partitionIndexes())))
                         .thenApply(reply -> group(call, group, reply)))
                 .toList();
-        call.answerWith(KafkaRequestContext.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
+        call.respondWith(KafkaRequestContext.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
     }
 
     /** Fetches a group's offsets from the coordinator. Null partitions mean all. */
@@ -190,7 +190,7 @@ public final class GroupOffsetHandlers {
                 ? null
                 : request.topics().stream()
                         .flatMap(topic -> partitions(topic.name(), Uuid.ZERO_UUID, topic.partitionIndexes()));
-        call.answerWith(queryCoordinator(call, request.groupId(), named).thenApply(reply -> {
+        call.respondWith(queryCoordinator(call, request.groupId(), named).thenApply(reply -> {
             OffsetFetchResponseData response = new OffsetFetchResponseData();
             SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
             short code = KafkaErrors.code(call.api(), reply);

@@ -58,7 +58,7 @@ public final class OffsetDeletionHandler implements KafkaRequestHandler {
             }
             response.topics().add(result);
         }
-        call.answerWith(groups.handle(new GroupRequest.DeleteOffsets(request.groupId(), partitions), call.finished())
+        call.respondWith(groups.handle(new GroupRequest.DeleteOffsets(request.groupId(), partitions), call.finished())
                 .thenApply(reply -> {
                     if (!(reply instanceof GroupReply.Committed deleted)) {
                         return new OffsetDeleteResponseData().setErrorCode(KafkaErrors.code(call.api(), reply));

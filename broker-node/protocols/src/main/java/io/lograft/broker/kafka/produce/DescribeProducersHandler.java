@@ -44,7 +44,7 @@ public final class DescribeProducersHandler implements KafkaRequestHandler {
         wanted.forEach((name, numbers) -> topics.add(KafkaRequestContext.all(
                 numbers.stream().map(number -> describe(name, number)).toList(),
                 all -> new TopicResponse().setName(name).setPartitions(all))));
-        call.answerWith(KafkaRequestContext.all(topics, all -> new DescribeProducersResponseData().setTopics(all)));
+        call.respondWith(KafkaRequestContext.all(topics, all -> new DescribeProducersResponseData().setTopics(all)));
     }
 
     private CompletableFuture<PartitionResponse> describe(String topic, int number) {

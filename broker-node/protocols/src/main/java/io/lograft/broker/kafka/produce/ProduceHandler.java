@@ -140,8 +140,8 @@ public final class ProduceHandler implements KafkaRequestHandler {
                 : caller.authorizeProducer(batch, "");
     }
 
-    private static Optional<RequiredAcks> acks(short asked) {
-        return switch (asked) {
+    private static Optional<RequiredAcks> acks(short requested) {
+        return switch (requested) {
             case ACKS_ALL -> Optional.of(RequiredAcks.ALL);
             case 1 -> Optional.of(RequiredAcks.LEADER);
             case 0 -> Optional.of(RequiredAcks.NONE);
@@ -186,7 +186,7 @@ public final class ProduceHandler implements KafkaRequestHandler {
 
         private void end() {
             if (expectsResponse) {
-                call.answer(response);
+                call.respond(response);
             } else if (partitions.stream().anyMatch(partition -> partition.errorCode() != 0)) {
                 // Disconnecting is the only way to notify a client that expects no responses.
                 call.connection().end("records sent with acks=0 were refused");

@@ -8,7 +8,7 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.ArrayList;
@@ -40,14 +40,14 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles Kafka's DescribeAcls, CreateAcls and DeleteAcls requests. Kafka's library matches the filters. */
-public record AclHandlers(KafkaMetadataView cluster, AccessChangeService changes) {
+public record AclHandlers(KafkaMetadataView cluster, UserAclQuotaChangeService changes) {
     /** Limited because each filter is matched against every ACL. */
     private static final int FILTERS_MAX = 1_000;
 
     public void describe(KafkaRequestContext call) {
         AclBindingFilter filter =
                 ((DescribeAclsRequest) KafkaDenialResponseBuilder.parsed(call, call.request())).filter();
-        call.answer(new DescribeAclsResponseData()
+        call.respond(new DescribeAclsResponseData()
                 .setResources(DescribeAclsResponse.aclsResources(
                         stored(call).stream().filter(filter::matches).toList())));
     }
@@ -61,7 +61,7 @@ public record AclHandlers(KafkaMetadataView cluster, AccessChangeService changes
             response.results().add(result);
             try {
                 AccessRule rule = rule(CreateAclsRequest.aclBinding(creation));
-                AccessChangeService.refusalToAdd(call.caller(), List.of(rule))
+                UserAclQuotaChangeService.refusalToAdd(call.caller(), List.of(rule))
                         .ifPresentOrElse(
                                 why -> result.setErrorCode(KafkaErrors.code(ApiKeys.CREATE_ACLS, why.code()))
                                         .setErrorMessage(why.message()),
@@ -71,10 +71,10 @@ public record AclHandlers(KafkaMetadataView cluster, AccessChangeService changes
             }
         }
         if (rules.isEmpty()) {
-            call.answer(response);
+            call.respond(response);
             return;
         }
-        call.answerWith(changes.alter(call.caller(), rules, List.of()).thenApply(reply -> {
+        call.respondWith(changes.alter(call.caller(), rules, List.of()).thenApply(reply -> {
             response.results().stream()
                     .filter(result -> result.errorCode() == 0)
                     .forEach(result -> result.setErrorCode(KafkaErrors.code(ApiKeys.CREATE_ACLS, reply.error()))
@@ -102,7 +102,7 @@ public record AclHandlers(KafkaMetadataView cluster, AccessChangeService changes
                 result.matchingAcls().add(DeleteAclsResponse.matchingAcl(match, ApiError.NONE));
             }
         }
-        call.answerWith(changes.alter(call.caller(), List.of(), rules)
+        call.respondWith(changes.alter(call.caller(), List.of(), rules)
                 .thenApply(reply -> reply.isOk()
                         ? response
                         : KafkaDenialResponseBuilder.of(
@@ -111,7 +111,7 @@ public record AclHandlers(KafkaMetadataView cluster, AccessChangeService changes
 
     private List<AclBinding> stored(KafkaRequestContext call) {
         if (call.caller().authorizer().mode() == SecurityMode.OPEN) {
-            throw new RequestFailedException(AccessChangeService.DISABLED);
+            throw new RequestFailedException(UserAclQuotaChangeService.DISABLED);
         }
         // Kafka's protocol has no type of resource for subjects.
         return cluster.access(AccessRule.class)

@@ -5,7 +5,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
  * Handles Kafka's DescribeClientQuotas and AlterClientQuotas requests, for users and client ids. In these messages a
  * null name means the default entity.
  */
-public record QuotaHandlers(KafkaMetadataView cluster, AccessChangeService changes) {
+public record QuotaHandlers(KafkaMetadataView cluster, UserAclQuotaChangeService changes) {
     public void describe(KafkaRequestContext call) {
         DescribeClientQuotasRequestData request = call.request();
         Map<ClientQuotaEntity, Map<String, Double>> found = new HashMap<>();
@@ -43,7 +43,7 @@ public record QuotaHandlers(KafkaMetadataView cluster, AccessChangeService chang
                         .put(quota.kind().word(), quota.value());
             }
         });
-        call.answer(DescribeClientQuotasResponse.fromQuotaEntities(found, 0).data());
+        call.respond(DescribeClientQuotasResponse.fromQuotaEntities(found, 0).data());
     }
 
     private static boolean matches(ComponentData wanted, Map<String, String> parts) {
@@ -59,7 +59,7 @@ public record QuotaHandlers(KafkaMetadataView cluster, AccessChangeService chang
     public void alter(KafkaRequestContext call) {
         AlterClientQuotasRequest request = new AlterClientQuotasRequest(call.request(), call.version());
         Map<ClientQuotaEntity, ApiError> outcomes = new ConcurrentHashMap<>();
-        call.answerWith(KafkaRequestContext.all(
+        call.respondWith(KafkaRequestContext.all(
                 request.entries().stream()
                         .map(change -> alter(call.caller(), change, request.validateOnly())
                                 .thenAccept(reply -> outcomes.put(
@@ -90,7 +90,7 @@ public record QuotaHandlers(KafkaMetadataView cluster, AccessChangeService chang
                     MetadataCommandReply.refused(ErrorCode.INVALID_REQUEST, wrong.getMessage()));
         }
         return validateOnly
-                ? CompletableFuture.completedFuture(AccessChangeService.refusalToAdd(caller, put)
+                ? CompletableFuture.completedFuture(UserAclQuotaChangeService.refusalToAdd(caller, put)
                         .map(why -> MetadataCommandReply.refused(why.code(), why.message()))
                         .orElse(MetadataCommandReply.OK))
                 : changes.alter(caller, put, remove);

@@ -3,10 +3,10 @@ package io.lograft.broker.kafka.security;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
-import io.lograft.broker.kafka.mapping.DuplicateKeyFinder;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.broker.service.AccessChangeService;
+import io.lograft.broker.kafka.mapping.RequestDuplicateKeyFinder;
+import io.lograft.broker.service.UserAclQuotaChangeService;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles Kafka's DescribeUserScramCredentials and AlterUserScramCredentials requests. The changes for one user are
  * atomic.
  */
-public record ScramHandlers(KafkaMetadataView cluster, AccessChangeService changes) {
+public record ScramHandlers(KafkaMetadataView cluster, UserAclQuotaChangeService changes) {
     /** Kafka numbers them from 1. */
     private static final List<Scram> MECHANISMS = List.of(Scram.SHA_256, Scram.SHA_512);
 
@@ -42,8 +42,8 @@ public record ScramHandlers(KafkaMetadataView cluster, AccessChangeService chang
                 ? cluster.access(StoredPassword.class).map(StoredPassword::user)
                 : request.users().stream().map(UserName::name);
         Set<String> repeated =
-                DuplicateKeyFinder.in(Objects.requireNonNullElse(request.users(), List.of()), UserName::name);
-        call.answer(new DescribeUserScramCredentialsResponseData()
+                RequestDuplicateKeyFinder.in(Objects.requireNonNullElse(request.users(), List.of()), UserName::name);
+        call.respond(new DescribeUserScramCredentialsResponseData()
                 .setResults(users.distinct()
                         .map(user -> repeated.contains(user)
                                 ? new DescribeUserScramCredentialsResult()
@@ -71,7 +71,7 @@ public record ScramHandlers(KafkaMetadataView cluster, AccessChangeService chang
                 request.upsertions().stream().collect(Collectors.groupingBy(ScramCredentialUpsertion::name));
         Map<String, List<ScramCredentialDeletion>> removed =
                 request.deletions().stream().collect(Collectors.groupingBy(ScramCredentialDeletion::name));
-        call.answerWith(KafkaRequestContext.all(
+        call.respondWith(KafkaRequestContext.all(
                 Stream.concat(put.keySet().stream(), removed.keySet().stream())
                         .distinct()
                         .map(user -> alter(

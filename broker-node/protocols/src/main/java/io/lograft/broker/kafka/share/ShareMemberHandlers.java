@@ -1,9 +1,9 @@
 package io.lograft.broker.kafka.share;
 
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
@@ -37,9 +37,9 @@ public final class ShareMemberHandlers {
 
     public void heartbeat(KafkaRequestContext call) {
         ShareGroupHeartbeatRequestData request = call.request();
-        MemberIdentity member = new MemberIdentity(
+        GroupMemberIdentity member = new GroupMemberIdentity(
                 request.memberId(), "", call.clientId(), call.connection().clientHost());
-        call.answerWith(groups.heartbeat(
+        call.respondWith(groups.heartbeat(
                         request.groupId(),
                         member,
                         request.memberEpoch(),
@@ -78,7 +78,8 @@ public final class ShareMemberHandlers {
                 .distinct()
                 .map(group -> groups.describe(group).thenApply(reply -> described(group, reply, caller)))
                 .toList();
-        call.answerWith(KafkaRequestContext.all(described, all -> new ShareGroupDescribeResponseData().setGroups(all)));
+        call.respondWith(
+                KafkaRequestContext.all(described, all -> new ShareGroupDescribeResponseData().setGroups(all)));
     }
 
     private DescribedGroup described(String groupId, GroupReply reply, Caller caller) {

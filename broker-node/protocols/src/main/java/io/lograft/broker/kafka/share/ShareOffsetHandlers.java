@@ -6,9 +6,9 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations;
 import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
 import io.lograft.broker.queue.service.ShareGroupService;
@@ -64,7 +64,7 @@ public final class ShareOffsetHandlers {
                 .map(requested ->
                         groups.describe(requested.groupId()).thenCompose(reply -> describe(call, requested, reply)))
                 .toList();
-        call.answerWith(
+        call.respondWith(
                 KafkaRequestContext.all(described, all -> new DescribeShareGroupOffsetsResponseData().setGroups(all)));
     }
 
@@ -110,7 +110,7 @@ public final class ShareOffsetHandlers {
         Optional<Failure> denial = call.caller().authorize(Operation.DESCRIBE, Resource.topic(topic));
         List<CompletableFuture<DescribeShareGroupOffsetsResponsePartition>> described = partitions.stream()
                 .distinct()
-                .map(number -> command(queue, topic, number, denial, new QueueAdminCommand.Describe())
+                .map(number -> command(queue, topic, number, denial, new QueuePartitionAdminOperation.Describe())
                         .thenApply(report -> described(call, topic, number, report)))
                 .toList();
         return KafkaRequestContext.all(
@@ -123,7 +123,7 @@ public final class ShareOffsetHandlers {
 
     private DescribeShareGroupOffsetsResponsePartition described(
             KafkaRequestContext call, String topic, int number, QueueAdminResult report) {
-        QueueStatus status = report.status();
+        QueuePartitionStatus status = report.status();
         // Kafka's admin client expects -1 for a partition that does not exist.
         ErrorCode error = report.error() == ErrorCode.UNKNOWN_PARTITION ? ErrorCode.NONE : report.error();
         int leaderEpoch = cluster.image()
@@ -148,7 +148,7 @@ public final class ShareOffsetHandlers {
                 refused -> new AlterShareGroupOffsetsResponseData()
                         .setErrorCode(KafkaErrors.code(call.api(), refused))
                         .setErrorMessage(refused.message());
-        call.answerWith(groups.create(queue)
+        call.respondWith(groups.create(queue)
                 .thenCompose(created -> created instanceof GroupReply.Refused refused
                         ? CompletableFuture.completedFuture(refusal.apply(refused))
                         : groups.whileEmpty(queue, () -> alter(call, request), refusal)));
@@ -177,7 +177,7 @@ public final class ShareOffsetHandlers {
                                 topic,
                                 partition.partitionIndex(),
                                 denial,
-                                new QueueAdminCommand.Reset(partition.startOffset()))
+                                new QueuePartitionAdminOperation.Reset(partition.startOffset()))
                         .thenApply(report -> new AlterShareGroupOffsetsResponsePartition()
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setErrorCode(KafkaErrors.code(call.api(), report.error()))
@@ -200,7 +200,7 @@ public final class ShareOffsetHandlers {
         List<String> allowed = denials.keySet().stream()
                 .filter(name -> denials.get(name).isEmpty())
                 .toList();
-        call.answerWith(groups.whileEmpty(
+        call.respondWith(groups.whileEmpty(
                         request.groupId(),
                         () -> queues.delete(request.groupId(), Optional.of(allowed)),
                         refused -> new QueueTopics(refused.code(), refused.message(), List.of()))
@@ -230,7 +230,7 @@ public final class ShareOffsetHandlers {
     }
 
     private CompletableFuture<QueueAdminResult> command(
-            String queue, String topic, int number, Optional<Failure> denial, QueueAdminCommand command) {
+            String queue, String topic, int number, Optional<Failure> denial, QueuePartitionAdminOperation command) {
         if (denial.isPresent()) {
             return CompletableFuture.completedFuture(
                     QueueAdminResult.refused(denial.get().code(), denial.get().message()));

@@ -35,7 +35,7 @@ final class ShareRequestProcessor {
     /** A session keeps unknown partitions, as this broker's metadata may be behind the client's. */
     private static final int UNKNOWN_PARTITIONS_MAX = 1_000;
 
-    private final ShareRecordHandlers.Environment environment;
+    private final ShareFetchAndAckHandlers.Environment environment;
     private final ShareSessionCache sessions;
     private final KafkaRequestContext call;
     private final ShareSessionRequest shareRequest;
@@ -57,7 +57,7 @@ final class ShareRequestProcessor {
     }
 
     ShareRequestProcessor(
-            ShareRecordHandlers.Environment environment,
+            ShareFetchAndAckHandlers.Environment environment,
             ShareSessionCache sessions,
             KafkaRequestContext call,
             ShareSessionRequest shareRequest) {
@@ -105,7 +105,7 @@ final class ShareRequestProcessor {
         if (shareRequest.epoch() == ShareSessionCache.OPENING && shareRequest.hasAcknowledgements()) {
             return Optional.of("the request that opens a share session cannot acknowledge records");
         }
-        if (request.shareAcquireMode() != 0 && request.shareAcquireMode() != ShareRecordHandlers.RECORD_LIMIT) {
+        if (request.shareAcquireMode() != 0 && request.shareAcquireMode() != ShareFetchAndAckHandlers.RECORD_LIMIT) {
             return Optional.of("there is no acquire mode " + request.shareAcquireMode());
         }
         boolean hasLimits = request.maxRecords() != 0
@@ -160,13 +160,14 @@ final class ShareRequestProcessor {
     }
 
     private CompletableFuture<Map<PartitionId, QueueSettleResult>> settle() {
-        List<CompletableFuture<Map.Entry<PartitionId, QueueSettleResult>>> answers = new ArrayList<>();
+        List<CompletableFuture<Map.Entry<PartitionId, QueueSettleResult>>> responses = new ArrayList<>();
         shareRequest
                 .partitions()
-                .forEach((id, ranges) -> answers.add(settle(id, ranges).thenApply(settled -> Map.entry(id, settled))));
-        return KafkaRequestContext.all(answers, all -> {
+                .forEach(
+                        (id, ranges) -> responses.add(settle(id, ranges).thenApply(settled -> Map.entry(id, settled))));
+        return KafkaRequestContext.all(responses, all -> {
             Map<PartitionId, QueueSettleResult> byPartition = new LinkedHashMap<>();
-            all.forEach(answer -> byPartition.put(answer.getKey(), answer.getValue()));
+            all.forEach(response -> byPartition.put(response.getKey(), response.getValue()));
             return byPartition;
         });
     }
@@ -219,7 +220,7 @@ final class ShareRequestProcessor {
                         bytesMax == 0 || request.maxBytes() == 0 ? List.of() : allowed,
                         request.maxRecords(),
                         Math.clamp(request.maxBytes(), 1, Math.max(1, bytesMax)),
-                        request.shareAcquireMode() == ShareRecordHandlers.RECORD_LIMIT,
+                        request.shareAcquireMode() == ShareFetchAndAckHandlers.RECORD_LIMIT,
                         denied.isEmpty() ? request.maxWaitMs() : 0));
         var _ = call.blockingOthers().thenRun(session.worker()::stopWaiting);
         return acquired.thenApply(found -> {
@@ -270,8 +271,8 @@ final class ShareRequestProcessor {
     private CompletableFuture<Outcome> outcome(
             CompletableFuture<Map<PartitionId, QueueSettleResult>> settled,
             CompletableFuture<List<QueueAcquireResult>> acquired) {
-        CompletableFuture<Outcome> outcome =
-                settled.thenCombine(acquired, (answers, records) -> new Outcome(Optional.empty(), answers, records));
+        CompletableFuture<Outcome> outcome = settled.thenCombine(
+                acquired, (responses, records) -> new Outcome(Optional.empty(), responses, records));
         // The records are released only after the acknowledgements, which may have to wait for the queue's state.
         return shareRequest.epoch() == ShareSessionCache.CLOSING || hasLostTopic()
                 ? outcome.thenCompose(

@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.share;
 
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
-import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.Collection;
@@ -15,7 +15,7 @@ import java.util.Set;
  * worker that holds its records. Thread-safe, because a client may use a session over a second connection.
  */
 final class ShareSession {
-    private final QueueWorker worker;
+    private final BrokerQueueWorkerSession worker;
     private final long connection;
     private final Set<PartitionId> partitions = new LinkedHashSet<>();
 
@@ -25,12 +25,12 @@ final class ShareSession {
     private int nextEpoch = 1;
 
     /** Creates a session that closes with the connection that has this number. */
-    ShareSession(QueueWorker worker, long connection) {
+    ShareSession(BrokerQueueWorkerSession worker, long connection) {
         this.worker = worker;
         this.connection = connection;
     }
 
-    QueueWorker worker() {
+    BrokerQueueWorkerSession worker() {
         return worker;
     }
 

@@ -6,7 +6,7 @@ import io.lograft.broker.kafka.mapping.AclAndUserExportCodec;
 import io.lograft.broker.kafka.security.AclHandlers;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.model.ErrorCode;
@@ -57,7 +57,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Reads a mirror's source cluster over the Kafka protocol. Not thread-safe. */
-public final class KafkaSourceCluster implements SourceCluster {
+public final class KafkaSourceCluster implements SourceClusterClient {
     private static final int TOPICS_PER_REQUEST = 200;
     private static final Set<ResourceType> COPIED_RESOURCES =
             Set.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
@@ -91,13 +91,13 @@ public final class KafkaSourceCluster implements SourceCluster {
     private CompletableFuture<SourceClusterMetadata> view(MetadataRequest.Builder request) {
         List<Node> others = Stream.concat(bootstrap.stream().skip(1), brokers.values().stream())
                 .toList();
-        CompletableFuture<MetadataResponse> answer =
+        CompletableFuture<MetadataResponse> response =
                 connections.sendRequest(bootstrap.getFirst(), request, MetadataResponse.class);
         for (Node node : others) {
-            answer = answer.exceptionallyCompose(
+            response = response.exceptionallyCompose(
                     failure -> connections.sendRequest(node, request, MetadataResponse.class));
         }
-        return answer.thenApply(this::viewOf);
+        return response.thenApply(this::viewOf);
     }
 
     private SourceClusterMetadata viewOf(MetadataResponse response) {
@@ -142,21 +142,21 @@ public final class KafkaSourceCluster implements SourceCluster {
     }
 
     private CompletableFuture<Map<TopicPartition, MirrorFetchResult>> withLogStarts(
-            int broker, Map<TopicPartition, MirrorFetchResult> answers) {
-        List<TopicPartition> outside = answers.keySet().stream()
-                .filter(partition -> answers.get(partition) instanceof MirrorFetchResult.OutOfRange)
+            int broker, Map<TopicPartition, MirrorFetchResult> responses) {
+        List<TopicPartition> outside = responses.keySet().stream()
+                .filter(partition -> responses.get(partition) instanceof MirrorFetchResult.OutOfRange)
                 .toList();
         if (outside.isEmpty()) {
-            return CompletableFuture.completedFuture(answers);
+            return CompletableFuture.completedFuture(responses);
         }
         return offsets(broker, outside, Edge.LOG_START).handle((starts, failure) -> {
-            outside.forEach(partition -> answers.put(
+            outside.forEach(partition -> responses.put(
                     partition,
                     failure == null
                             ? new MirrorFetchResult.OutOfRange(starts.get(partition))
                             : new MirrorFetchResult.Unavailable(
                                     MirrorFailures.of(failure).getMessage())));
-            return answers;
+            return responses;
         });
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.source;
 
 import io.lograft.broker.mirror.MirrorFetchResult;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
@@ -27,11 +27,11 @@ final class MirrorFetchRequest extends AbstractRequest.Builder<FetchRequest> {
     /** A partition's loop appends its part of an answer in one turn. */
     private static final int PARTITION_BYTES_MAX = 8 << 20;
 
-    private final List<SourceCluster.Read> reads;
+    private final List<SourceClusterClient.Read> reads;
     private final int waitMs;
     private final int bytesMax;
 
-    MirrorFetchRequest(List<SourceCluster.Read> reads, int waitMs, int bytesMax) {
+    MirrorFetchRequest(List<SourceClusterClient.Read> reads, int waitMs, int bytesMax) {
         super(
                 ApiKeys.FETCH,
                 ApiKeys.FETCH.oldestVersion(),
@@ -51,7 +51,7 @@ final class MirrorFetchRequest extends AbstractRequest.Builder<FetchRequest> {
                 .setMaxBytes(bytesMax)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id());
         List<FetchRequestData.FetchTopic> topics = request.topics();
-        for (SourceCluster.Read read : reads) {
+        for (SourceClusterClient.Read read : reads) {
             if (topics.isEmpty()
                     || !topics.getLast().topic().equals(read.partition().topic())) {
                 topics.add(new FetchRequestData.FetchTopic()
@@ -70,7 +70,7 @@ final class MirrorFetchRequest extends AbstractRequest.Builder<FetchRequest> {
         return new FetchRequest(request, version);
     }
 
-    private static Uuid id(SourceCluster.Read read) {
+    private static Uuid id(SourceClusterClient.Read read) {
         return new Uuid(read.topicId().high(), read.topicId().low());
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.source;
 
-import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.mirror.SourceCluster.GroupState.Kind;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.GroupState.Kind;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -33,13 +33,13 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
     /** Includes the empty string, because brokers before Kafka 2.6 report no state. */
     private static final Set<String> STATES_WITHOUT_MEMBERS = Set.of("", "Empty", "Dead");
 
-    CompletableFuture<Map<String, SourceCluster.GroupState>> read(Predicate<String> selected) {
+    CompletableFuture<Map<String, SourceClusterClient.GroupState>> read(Predicate<String> selected) {
         return connections
                 .sendRequest(
                         broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponse.class)
                 .thenCompose(listing -> {
                     KafkaSourceCluster.check(listing.data().errorCode(), "the list of groups");
-                    Map<String, SourceCluster.GroupState> found = new TreeMap<>();
+                    Map<String, SourceClusterClient.GroupState> found = new TreeMap<>();
                     List<ListedGroup> consumers = new ArrayList<>();
                     for (ListedGroup group : listing.data().groups()) {
                         if (!selected.test(group.groupId())) {
@@ -48,7 +48,7 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
                         if (group.groupType().equalsIgnoreCase("share")) {
                             found.put(
                                     group.groupId(),
-                                    new SourceCluster.GroupState(hasMembers(group), Map.of(), Kind.QUEUE));
+                                    new SourceClusterClient.GroupState(hasMembers(group), Map.of(), Kind.QUEUE));
                         } else {
                             consumers.add(group);
                         }
@@ -57,8 +57,8 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
                 });
     }
 
-    private CompletableFuture<Map<String, SourceCluster.GroupState>> offsetsOf(
-            List<ListedGroup> groups, Map<String, SourceCluster.GroupState> found) {
+    private CompletableFuture<Map<String, SourceClusterClient.GroupState>> offsetsOf(
+            List<ListedGroup> groups, Map<String, SourceClusterClient.GroupState> found) {
         int step =
                 connections.supports(broker, ApiKeys.OFFSET_FETCH, FIRST_WITH_SEVERAL_GROUPS) ? GROUPS_PER_REQUEST : 1;
         return KafkaSourceCluster.inParts(groups, step, part -> {
@@ -78,27 +78,27 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
                 .thenApply(done -> found);
     }
 
-    static SourceCluster.GroupState state(ListedGroup listed, OffsetFetchResponseGroup answer) {
+    static SourceClusterClient.GroupState state(ListedGroup listed, OffsetFetchResponseGroup response) {
         // A user who may describe the cluster is told of all groups.
-        if (answer.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
-            return new SourceCluster.GroupState(hasMembers(listed), Map.of(), Kind.FORBIDDEN);
+        if (response.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
+            return new SourceClusterClient.GroupState(hasMembers(listed), Map.of(), Kind.FORBIDDEN);
         }
         // A group may be deleted after it was listed.
-        if (answer.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()) {
+        if (response.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()) {
             KafkaSourceCluster.check(
-                    answer.errorCode(),
+                    response.errorCode(),
                     "the offsets of group " + TopicNameAndConfigValidator.abbreviate(listed.groupId()));
         }
-        Map<TopicPartition, SourceCluster.Position> offsets = new HashMap<>();
-        answer.topics()
+        Map<TopicPartition, SourceClusterClient.Position> offsets = new HashMap<>();
+        response.topics()
                 .forEach(topic -> topic.partitions().stream()
                         .filter(partition -> partition.errorCode() == Errors.NONE.code())
                         .forEach(partition -> offsets.put(
                                 new TopicPartition(topic.name(), partition.partitionIndex()),
-                                new SourceCluster.Position(
+                                new SourceClusterClient.Position(
                                         partition.committedOffset(),
                                         Objects.requireNonNullElse(partition.metadata(), "")))));
-        return new SourceCluster.GroupState(hasMembers(listed), offsets, Kind.CONSUMERS);
+        return new SourceClusterClient.GroupState(hasMembers(listed), offsets, Kind.CONSUMERS);
     }
 
     private static boolean hasMembers(ListedGroup listed) {

@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.source;
 
-import io.lograft.broker.mirror.SourceCluster;
-import io.lograft.broker.mirror.SourceCluster.GroupState;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.SourceClusterClient.GroupState;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                     Map<String, Map<String, String>> found = new HashMap<>();
                     for (DescribeConfigsResult result : response.data().results()) {
                         if (isSuccess(result.errorCode(), result.resourceName())) {
-                            SourceCluster.Settings settings = KafkaSourceCluster.settingsOf(result);
+                            SourceClusterClient.Settings settings = KafkaSourceCluster.settingsOf(result);
                             settings.values().keySet().removeAll(settings.defaults());
                             found.put(result.resourceName(), settings.values());
                         }
@@ -78,7 +78,8 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                 });
     }
 
-    private CompletableFuture<Map<String, Map<TopicPartition, SourceCluster.Position>>> starts(List<String> queues) {
+    private CompletableFuture<Map<String, Map<TopicPartition, SourceClusterClient.Position>>> starts(
+            List<String> queues) {
         DescribeShareGroupOffsetsRequestData request = new DescribeShareGroupOffsetsRequestData();
         queues.forEach(queue -> request.groups()
                 .add(new DescribeShareGroupOffsetsRequestGroup()
@@ -95,13 +96,14 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
                                 DescribeShareGroupOffsetsResponseGroup::groupId, MirrorShareGroupReader::startsOf)));
     }
 
-    private static Map<TopicPartition, SourceCluster.Position> startsOf(DescribeShareGroupOffsetsResponseGroup queue) {
-        Map<TopicPartition, SourceCluster.Position> starts = new TreeMap<>();
+    private static Map<TopicPartition, SourceClusterClient.Position> startsOf(
+            DescribeShareGroupOffsetsResponseGroup queue) {
+        Map<TopicPartition, SourceClusterClient.Position> starts = new TreeMap<>();
         queue.topics()
                 .forEach(topic -> topic.partitions()
                         .forEach(partition -> starts.put(
                                 new TopicPartition(topic.topicName(), partition.partitionIndex()),
-                                new SourceCluster.Position(
+                                new SourceClusterClient.Position(
                                         partition.errorCode() == Errors.NONE.code() ? partition.startOffset() : -1,
                                         ""))));
         return starts;

@@ -8,10 +8,10 @@ import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.transaction.TransactionListFilter;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.image.TopicImage;
@@ -74,10 +74,10 @@ public final class TransactionAdminHandlers {
                         .toList());
         if (TopicPattern.validationError(KafkaProtocolConstants.orEmpty(request.transactionalIdPattern()))
                 .isPresent()) {
-            call.answer(response.setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code()));
+            call.respond(response.setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code()));
             return;
         }
-        call.answerWith(transactions
+        call.respondWith(transactions
                 .list(call.caller().identity().name(), search(request, call.caller()))
                 .handle((found, failure) -> failure == null
                         ? response.setTransactionStates(found.stream()
@@ -119,7 +119,7 @@ public final class TransactionAdminHandlers {
     public void describe(KafkaRequestContext call) {
         DescribeTransactionsRequestData request = call.request();
         // An id that is named again would repeat all its partitions.
-        call.answerWith(KafkaRequestContext.all(
+        call.respondWith(KafkaRequestContext.all(
                 request.transactionalIds().stream()
                         .distinct()
                         .map(id -> transactions.describe(id).thenApply(reply -> described(call, id, reply)))
@@ -164,7 +164,7 @@ public final class TransactionAdminHandlers {
      */
     public void abort(KafkaRequestContext call) {
         WriteTxnMarkersRequestData request = call.request();
-        call.answerWith(KafkaRequestContext.all(
+        call.respondWith(KafkaRequestContext.all(
                 request.markers().stream().map(marker -> abort(call, marker)).toList(),
                 all -> new WriteTxnMarkersResponseData().setMarkers(all)));
     }
@@ -181,7 +181,8 @@ public final class TransactionAdminHandlers {
 
     private CompletableFuture<WritableTxnMarkerTopicResult> abort(
             KafkaRequestContext call, WritableTxnMarker marker, WritableTxnMarkerTopic topic) {
-        ProducerEpoch producer = new ProducerEpoch(marker.producerId(), marker.producerEpoch());
+        TransactionalProducerIdAndEpoch producer =
+                new TransactionalProducerIdAndEpoch(marker.producerId(), marker.producerEpoch());
         List<CompletableFuture<WritableTxnMarkerPartitionResult>> results = new ArrayList<>();
         for (int number : topic.partitionIndexes()) {
             CompletableFuture<Short> outcome = marker.transactionResult()

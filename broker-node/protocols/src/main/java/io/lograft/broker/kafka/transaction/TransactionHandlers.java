@@ -6,9 +6,9 @@ import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -49,14 +49,14 @@ public final class TransactionHandlers {
     /** Handles an InitProducerId request that has a transactional id. */
     public void init(KafkaRequestContext call) {
         InitProducerIdRequestData request = call.request();
-        Optional<ProducerEpoch> present = request.producerId() < 0
+        Optional<TransactionalProducerIdAndEpoch> present = request.producerId() < 0
                 ? Optional.empty()
-                : Optional.of(new ProducerEpoch(request.producerId(), request.producerEpoch()));
+                : Optional.of(new TransactionalProducerIdAndEpoch(request.producerId(), request.producerEpoch()));
         CompletableFuture<TransactionReply> reply = present.isPresent() == (request.producerEpoch() >= 0)
                 ? transactions.init(request.transactionalId(), request.transactionTimeoutMs(), present)
                 : CompletableFuture.completedFuture(new TransactionReply.Refused(
                         ErrorCode.INVALID_REQUEST, "a producer id and its epoch must be sent together"));
-        call.answerWith(reply.thenApply(done -> {
+        call.respondWith(reply.thenApply(done -> {
             if (done instanceof TransactionReply.Refused refused && refused.code() == ErrorCode.INVALID_REQUEST) {
                 // The response has no message, and the code does not tell which limit was reached.
                 refusals.refused(call, refused.message());
@@ -72,7 +72,7 @@ public final class TransactionHandlers {
     public void addPartitions(KafkaRequestContext call) {
         AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
         if (call.version() >= KafkaProtocolConstants.BROKER_ADD_PARTITIONS_VERSION) {
-            call.answer(response.setErrorCode(Errors.INVALID_REQUEST.code()));
+            call.respond(response.setErrorCode(Errors.INVALID_REQUEST.code()));
             return;
         }
         AddPartitionsToTxnRequestData request = call.request();
@@ -101,7 +101,8 @@ public final class TransactionHandlers {
             }
             response.resultsByTopicV3AndBelow().add(results);
         }
-        ProducerEpoch producer = new ProducerEpoch(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
+        TransactionalProducerIdAndEpoch producer =
+                new TransactionalProducerIdAndEpoch(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
         CompletableFuture<Short> outcome = isAnyRefused
                 ? CompletableFuture.completedFuture(Errors.OPERATION_NOT_ATTEMPTED.code())
                 : transactions
@@ -111,7 +112,7 @@ public final class TransactionHandlers {
                                 participants,
                                 call.connection().number())
                         .thenApply(reply -> code(call, reply));
-        call.answerWith(outcome.thenApply(code -> {
+        call.respondWith(outcome.thenApply(code -> {
             accepted.forEach(result -> result.setPartitionErrorCode(code));
             return response;
         }));
@@ -119,10 +120,10 @@ public final class TransactionHandlers {
 
     public void addOffsets(KafkaRequestContext call) {
         AddOffsetsToTxnRequestData request = call.request();
-        call.answerWith(transactions
+        call.respondWith(transactions
                 .add(
                         request.transactionalId(),
-                        new ProducerEpoch(request.producerId(), request.producerEpoch()),
+                        new TransactionalProducerIdAndEpoch(request.producerId(), request.producerEpoch()),
                         List.of(new TransactionParticipant.Group(request.groupId())),
                         call.connection().number())
                 .thenApply(reply -> new AddOffsetsToTxnResponseData().setErrorCode(code(call, reply))));
@@ -133,7 +134,7 @@ public final class TransactionHandlers {
         transactions
                 .end(
                         request.transactionalId(),
-                        new ProducerEpoch(request.producerId(), request.producerEpoch()),
+                        new TransactionalProducerIdAndEpoch(request.producerId(), request.producerEpoch()),
                         request.committed() ? Outcome.COMMIT : Outcome.ABORT,
                         KafkaProtocolConstants.flow(call.api(), call.version()),
                         call.connection().number())
@@ -144,7 +145,7 @@ public final class TransactionHandlers {
                         call.connection()
                                 .end("its EndTxn may be late, as a newer connection has begun the open transaction");
                     } else {
-                        call.answer(new EndTxnResponseData()
+                        call.respond(new EndTxnResponseData()
                                 .setErrorCode(code(call, reply))
                                 .setProducerId(granted(reply).producerId())
                                 .setProducerEpoch(granted(reply).epoch()));
@@ -153,10 +154,10 @@ public final class TransactionHandlers {
     }
 
     /** Returns the granted producer id and epoch, or -1 for both if the request was rejected. */
-    private static ProducerEpoch granted(TransactionReply reply) {
+    private static TransactionalProducerIdAndEpoch granted(TransactionReply reply) {
         return reply instanceof TransactionReply.Granted granted
                 ? granted.producer()
-                : new ProducerEpoch(-1, (short) -1);
+                : new TransactionalProducerIdAndEpoch(-1, (short) -1);
     }
 
     static short code(KafkaRequestContext call, TransactionReply reply) {

@@ -9,7 +9,7 @@ import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
-import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.transaction.service.TransactionCoordinatorService;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
@@ -65,10 +65,10 @@ public final class TxnOffsetCommitHandler implements KafkaRequestHandler {
             }
         }
         if (offsets.isEmpty()) {
-            call.answer(response);
+            call.respond(response);
             return;
         }
-        call.answerWith(commit(call, offsets).thenApply(reply -> {
+        call.respondWith(commit(call, offsets).thenApply(reply -> {
             for (int i = 0; i < partitionResults.size(); i++) {
                 partitionResults
                         .get(i)
@@ -86,7 +86,7 @@ public final class TxnOffsetCommitHandler implements KafkaRequestHandler {
                 request.memberId(), KafkaProtocolConstants.orEmpty(request.groupInstanceId()), request.generationId());
         return transactions.commitOffsets(
                 request.transactionalId(),
-                new ProducerEpoch(request.producerId(), request.producerEpoch()),
+                new TransactionalProducerIdAndEpoch(request.producerId(), request.producerEpoch()),
                 KafkaProtocolConstants.flow(call.api(), call.version()),
                 new GroupRequest.CommitOffsets(
                         request.groupId(), member, offsets, GroupRequest.CommitRules.ofKafka(0)));

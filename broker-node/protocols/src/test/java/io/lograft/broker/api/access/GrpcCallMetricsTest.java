@@ -8,7 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
-import io.lograft.broker.usage.ClientKey;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.DiagnosticsServiceGrpc;
@@ -24,7 +24,7 @@ final class GrpcCallMetricsTest {
 
     private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
     private final ConnectionMeters connection =
-            new ConnectionMeters(access.authorizer.clients(), ClientKey.GRPC, "10.0.0.9", 40_000);
+            new ConnectionMeters(access.authorizer.clients(), ClientUsageKey.GRPC, "10.0.0.9", 40_000);
     private final Metadata headers = new Metadata();
 
     private GrpcCallMetrics call(CallerIdentity who, MethodDescriptor<?, ?> method) {

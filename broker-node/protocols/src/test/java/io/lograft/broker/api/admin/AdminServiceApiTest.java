@@ -7,19 +7,19 @@ import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.NothingElse;
 import io.lograft.broker.api.RecordingClient;
 import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
-import io.lograft.broker.api.leadership.FencingHistory;
-import io.lograft.broker.api.leadership.LeadershipOperations;
-import io.lograft.broker.api.leadership.ReassignmentOperations;
+import io.lograft.broker.api.leadership.BrokerFencingHistory;
+import io.lograft.broker.api.leadership.LeadershipAdminOperations;
+import io.lograft.broker.api.leadership.ReassignmentAdminOperations;
 import io.lograft.broker.api.quorum.QuorumAdmin;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.broker.service.RecordDeletionService;
 import io.lograft.broker.service.TopicAdminService;
-import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.quorum.QuorumDescriber;
 import io.lograft.broker.transport.PeerCalls;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
@@ -77,20 +77,20 @@ final class AdminServiceApiTest {
             cluster,
             new TopicAdminService(cluster, DEFAULTS, cluster::image),
             new QuorumAdmin(
-                    new QuorumReader(
+                    new QuorumDescriber(
                             new Facts(), leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                     broker -> CompletableFuture.completedFuture(Optional.of(new Voter(
                             VoterAddress.parse("1@a:7401"),
                             (broker.value() == 2 ? "ba9876543210" : "0123456789ab") + "c".repeat(20)))),
                     this::change),
-            new LeadershipOperations(
-                    cluster, cluster, new PartitionAdminService(cluster, cluster), new FencingHistory()),
-            new ReassignmentOperations(new PartitionAdminService(cluster, cluster)),
+            new LeadershipAdminOperations(
+                    cluster, cluster, new PartitionAdminService(cluster, cluster), new BrokerFencingHistory()),
+            new ReassignmentAdminOperations(new PartitionAdminService(cluster, cluster)),
             new GrpcDeleteRecordsHandler(
                     cluster,
                     new RecordDeletionService(
                             cluster,
-                            new PartitionRegistry(),
+                            new LocalReplicaRegistry(),
                             new NothingElse(),
                             () -> CompletableFuture.completedFuture(null)),
                     broker -> Optional.empty()));
@@ -233,8 +233,8 @@ final class AdminServiceApiTest {
                 client);
 
         assertThat(cluster.commands)
-                .containsExactly(
-                        new MetadataCommand.ElectLeaders(List.of(new PartitionId(id, 0)), ElectionKind.UNCLEAN));
+                .containsExactly(new MetadataCommand.ElectLeaders(
+                        List.of(new PartitionId(id, 0)), PartitionElectionKind.UNCLEAN));
         assertThat(client.only().getResults(0).getLeader()).isPositive();
     }
 
@@ -300,7 +300,7 @@ final class AdminServiceApiTest {
         return new QuorumStatus.VoterStatus(voter, matchIndex, matchIndex, 5);
     }
 
-    private final class Facts implements QuorumReader.LocalState {
+    private final class Facts implements QuorumDescriber.LocalState {
         @Override
         public BrokerId self() {
             return cluster.self();

@@ -3,8 +3,8 @@ package io.lograft.broker.api.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.lograft.broker.api.GrpcItemFailureBuilder;
 import io.lograft.broker.api.NothingElse;
-import io.lograft.broker.api.ProtoFailures;
 import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -97,7 +97,7 @@ final class GrpcFetchSessionTest {
 
         assertThat(received)
                 .extracting(FetchedPartition::getFailure)
-                .containsExactly(ProtoFailures.of(ErrorCode.NOT_LEADER, "orders-0 is not led here"));
+                .containsExactly(GrpcItemFailureBuilder.of(ErrorCode.NOT_LEADER, "orders-0 is not led here"));
     }
 
     @Test
@@ -107,8 +107,8 @@ final class GrpcFetchSessionTest {
         settle();
         assertThat(received)
                 .extracting(FetchedPartition::getFailure)
-                .containsExactly(
-                        ProtoFailures.of(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "orders-0: the bucket is gone"));
+                .containsExactly(GrpcItemFailureBuilder.of(
+                        ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "orders-0: the bucket is gone"));
     }
 
     @Test

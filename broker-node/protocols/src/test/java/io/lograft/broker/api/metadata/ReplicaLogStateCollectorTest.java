@@ -111,13 +111,13 @@ final class ReplicaLogStateCollectorTest {
 
     @Test
     void anUnknownTopicStaysAsItIs() {
-        List<TopicDescription> unknown = List.of(MetadataResponseEncoder.unknownTopic("nothing"));
+        List<TopicDescription> unknown = List.of(GrpcMetadataEncoder.unknownTopic("nothing"));
         assertThat(states.withAll(unknown, true).join()).isEqualTo(unknown);
     }
 
     private List<TopicDescription> descriptions() {
         return cluster.image().topics().stream()
-                .map(topic -> MetadataResponseEncoder.topic(topic).build())
+                .map(topic -> GrpcMetadataEncoder.topic(topic).build())
                 .toList();
     }
 

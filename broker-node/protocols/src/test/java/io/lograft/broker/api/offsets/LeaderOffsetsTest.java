@@ -15,18 +15,18 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.FetchDecision;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskBudget;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.DiskSpaceBudget;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaDependencies;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.PartitionLeaderLookup;
@@ -76,7 +76,7 @@ final class LeaderOffsetsTest {
     private final EventLoopGroup loops = new EventLoopGroup("partition", 1, Clock.SYSTEM, 1_000, failures::add);
     private final BlockingTaskPool storage = new BlockingTaskPool("storage", 1, failures::add);
     private final BlockingTaskPool flushes = new BlockingTaskPool("flush", 2, failures::add);
-    private final PartitionRegistry registry = new PartitionRegistry();
+    private final LocalReplicaRegistry registry = new LocalReplicaRegistry();
     private PartitionLeaderLookup.NotLeaderError known = new NothingElse().notLeaderError(ORDERS);
     private final BrokerClusterView facts = new BrokerClusterView() {
         @Override
@@ -110,11 +110,12 @@ final class LeaderOffsetsTest {
                 registry,
                 new ReplicaDependencies(
                         new ReplicationServer(() -> "cluster", registry),
-                        new LeaderConnections(metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
+                        new FollowerToLeaderStreams(
+                                metadata, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                         UnansweredProposals.noneFails(),
                         flushes,
                         new CollectedFailures(failures::add),
-                        new DiskBudget(),
+                        new DiskSpaceBudget(),
                         BrokerMetrics.NONE));
         host.recover(LogConfig.DEFAULTS).get(20, TimeUnit.SECONDS);
         configure(Optional.of(SELF));
@@ -246,7 +247,7 @@ final class LeaderOffsetsTest {
     @Test
     void aReplicaThatWasTakenAwayTellsNothing() throws Exception {
         append(0, 300);
-        PartitionRuntime runtime = registry.find(ORDERS).orElseThrow();
+        ReplicaRuntime runtime = registry.find(ORDERS).orElseThrow();
         BareHost.stop(host, ORDERS);
         CompletableFuture<FetchDecision> end = new CompletableFuture<>();
         assertThat(runtime.queries().checkEndOffset(-1, end::complete)).isTrue();
@@ -337,18 +338,18 @@ final class LeaderOffsetsTest {
         known = new PartitionLeaderLookup.NotLeaderError(ErrorCode.NOT_LEADER, "led elsewhere", leader, configurations);
         BareHost.configure(
                 host,
-                new ReplicaSpec(
+                new DesiredReplicaState(
                         ORDERS,
                         new TopicPartition("orders", ORDERS.partition()),
                         LogConfig.DEFAULTS,
                         ProduceRules.of(1 << 20),
-                        new PartitionConfiguration(
+                        new PartitionLeaderAndIsr(
                                 SELF,
                                 7,
                                 leader,
                                 configurations,
                                 configurations,
-                                List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)),
+                                List.of(new PartitionLeaderAndIsr.Member(SELF, 7, true, false, true)),
                                 1,
                                 FlushMode.COMMIT,
                                 -1)));

@@ -7,7 +7,7 @@ import io.lograft.broker.api.RecordingClient;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.kafka.ScriptedQueues;
-import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.LeaseRecordsRequest;
@@ -26,7 +26,7 @@ final class QueueLeaseSessionTest {
     private final EventLoop loop = EventLoop.withoutThread("session", Clock.SYSTEM, () -> hasWork = true);
     private final QueueLeaseSession session = new QueueLeaseSession(
             new ScriptedQueues(),
-            new QueueSettingsView(cluster, new SettingSources(cluster.self(), Map.of())),
+            new QueueSettingsView(cluster, new EffectiveSettingResolver(cluster.self(), Map.of())),
             loop,
             client);
 

@@ -3,7 +3,7 @@ package io.lograft.broker.api.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.service.LogDirectoryOperations;
+import io.lograft.broker.service.LogDirectoryAdminOperations;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -23,7 +23,7 @@ final class LogDirectoryServiceApiTest {
     private final List<String> answers = new ArrayList<>();
 
     /** Directories of which nothing is known before the test says so. */
-    private static final class Unanswered implements LogDirectoryOperations {
+    private static final class Unanswered implements LogDirectoryAdminOperations {
         private final CompletableFuture<List<Directory>> described = new CompletableFuture<>();
         private final CompletableFuture<MetadataCommandReply> moved = new CompletableFuture<>();
 

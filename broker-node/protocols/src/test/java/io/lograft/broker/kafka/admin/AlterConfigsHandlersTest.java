@@ -6,7 +6,7 @@ import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
-import io.lograft.broker.service.SettingLimits;
+import io.lograft.broker.service.SettingLimitChecker;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.TopicDeletionGuard;
 import io.lograft.broker.service.policy.TopicPolicyGuard;
@@ -198,7 +198,7 @@ final class AlterConfigsHandlersTest {
                 TopicDefaults.STANDARD,
                 cluster::image,
                 Map.of(),
-                SettingLimits.OnExcess.LOWER,
+                SettingLimitChecker.OnExcess.LOWER,
                 TopicPolicyGuard.unconfigured());
 
         assertThat(changes.create("events", 1, 1, Map.of("max.message.bytes", "50000000"), false)

@@ -112,13 +112,13 @@ final class KafkaConnectionTest {
         channel.writeInbound(produce(1), produce(2), heartbeat(3), produce(4));
         assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2);
 
-        begun.get(1).answer(new ProduceResponseData());
+        begun.get(1).respond(new ProduceResponseData());
         assertThat(answered(channel)).isEmpty();
-        begun.get(0).answer(new ProduceResponseData());
+        begun.get(0).respond(new ProduceResponseData());
         assertThat(answered(channel)).containsExactly(1, 2);
 
         assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2, 3);
-        begun.get(2).answer(new HeartbeatResponseData());
+        begun.get(2).respond(new HeartbeatResponseData());
         assertThat(answered(channel)).containsExactly(3);
         assertThat(begun).hasSize(4);
     }
@@ -131,7 +131,7 @@ final class KafkaConnectionTest {
         assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1);
         channel.close();
         assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2, 3);
-        begun.forEach(call -> call.answer(new HeartbeatResponseData()));
+        begun.forEach(call -> call.respond(new HeartbeatResponseData()));
         assertThat(answered(channel)).isEmpty();
     }
 
@@ -151,7 +151,7 @@ final class KafkaConnectionTest {
         channel.writeInbound(produce(1), heartbeat(2));
         begun.getFirst().end();
         assertThat(answered(channel)).isEmpty();
-        begun.get(1).answer(new HeartbeatResponseData());
+        begun.get(1).respond(new HeartbeatResponseData());
         assertThat(answered(channel)).containsExactly(2);
     }
 
@@ -163,7 +163,7 @@ final class KafkaConnectionTest {
             channel.writeInbound(two.readRetainedSlice(1));
         }
         two.release();
-        begun.getFirst().answer(new HeartbeatResponseData());
+        begun.getFirst().respond(new HeartbeatResponseData());
         assertThat(answered(channel)).containsExactly(1);
         assertThat(begun).extracting(KafkaRequestContext::correlationId).containsExactly(1, 2);
     }
@@ -232,7 +232,7 @@ final class KafkaConnectionTest {
     void aCallIsOverWithItsAnswerOrItsConnection() {
         EmbeddedChannel channel = connect();
         channel.writeInbound(heartbeat(1), heartbeat(2));
-        begun.getFirst().answer(new HeartbeatResponseData());
+        begun.getFirst().respond(new HeartbeatResponseData());
         assertThat(answered(channel)).containsExactly(1);
         assertThat(begun.getFirst().finished()).isDone();
         assertThat(begun.getLast().finished()).isNotDone();
@@ -275,7 +275,7 @@ final class KafkaConnectionTest {
             channel.writeInbound(produce(begun.size(), 1 << 20));
         }
         assertThat(begun).hasSize(8);
-        begun.getFirst().answer(new ProduceResponseData());
+        begun.getFirst().respond(new ProduceResponseData());
         assertThat(answered(channel)).containsExactly(0);
         assertThat(channel.config().isAutoRead()).isTrue();
     }
@@ -364,7 +364,7 @@ final class KafkaConnectionTest {
         EmbeddedChannel channel = connectInDebt(access);
         channel.writeInbound(Unpooled.wrappedBuffer(produce(1), produce(2)));
         assertThat(begun).hasSize(1);
-        begun.getFirst().answer(new ProduceResponseData());
+        begun.getFirst().respond(new ProduceResponseData());
         assertThat(answered(channel)).containsExactly(1);
         assertThat(channel.config().isAutoRead()).isFalse();
 

@@ -30,8 +30,8 @@ final class LargeRequestsTest {
     @ParameterizedTest
     @ValueSource(shorts = {1, 12})
     void listsHaveALimit(short version) {
-        assertThat(isServed(version, BoundedRequestReader.ITEMS_MAX)).isTrue();
-        assertThat(isServed(version, BoundedRequestReader.ITEMS_MAX + 1)).isFalse();
+        assertThat(isServed(version, BoundedKafkaRequestReader.ITEMS_MAX)).isTrue();
+        assertThat(isServed(version, BoundedKafkaRequestReader.ITEMS_MAX + 1)).isFalse();
     }
 
     @Test

@@ -76,7 +76,7 @@ final class DelayedFetchTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 500})
     void hundredsOfStalledConsumersLeaveRoomForOthers(int users) {
-        FetchMemory memory = new FetchMemory(128 << 20);
+        FetchMemoryLimiter memory = new FetchMemoryLimiter(128 << 20);
         TenantFairSharePool.Lease reading = memory.lease(new Tenant("user 0"));
         assertThat(memory.responseBytesMax(reading)).isEqualTo(8 << 20);
         for (int consumer = 0; consumer < 500; consumer++) {
@@ -89,7 +89,7 @@ final class DelayedFetchTest {
     @ParameterizedTest
     @ValueSource(ints = {1 << 20, 23 << 20, 32 << 20})
     void unreadBatchesOfOneUserLeaveRoomForLargeAnswersToOthers(int batchBytes) {
-        FetchMemory memory = new FetchMemory(64 << 20);
+        FetchMemoryLimiter memory = new FetchMemoryLimiter(64 << 20);
         TenantFairSharePool.Lease greedy = memory.lease(new Tenant("greedy"));
         while (memory.responseBytesMax(greedy) > 0 && batchBytes <= memory.firstBatchBytesMax(greedy)) {
             greedy.take(batchBytes);

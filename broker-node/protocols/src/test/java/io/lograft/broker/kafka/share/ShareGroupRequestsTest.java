@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.kafka.ScriptedQueues;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.queue.service.QueueOperations.QueueTopics;
 import io.lograft.model.ErrorCode;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -117,7 +117,7 @@ final class ShareGroupRequestsTest {
     void theLagCountsAllUnfinishedRecordsInTheVersionsThatHaveIt() {
         broker.allowTransactions();
         heartbeat(0);
-        queues.status = new QueueStatus(4, 100, 10, 2, 1, 0, 7, 0, 3, 0, 0, "", 0);
+        queues.status = new QueuePartitionStatus(4, 100, 10, 2, 1, 0, 7, 0, 3, 0, 0, "", 0);
         var request = new DescribeShareGroupOffsetsRequestData()
                 .setGroups(List.of(new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
                         .setGroupId(QUEUE)

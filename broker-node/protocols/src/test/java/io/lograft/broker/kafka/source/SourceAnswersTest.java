@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.mirror.MirrorFetchResult;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -28,17 +28,19 @@ final class SourceAnswersTest {
 
     @Test
     void aGroupThatMayNotBeDescribedDoesNotStopTheOthers() {
-        assertThat(group(Errors.GROUP_AUTHORIZATION_FAILED).kind()).isEqualTo(SourceCluster.GroupState.Kind.FORBIDDEN);
+        assertThat(group(Errors.GROUP_AUTHORIZATION_FAILED).kind())
+                .isEqualTo(SourceClusterClient.GroupState.Kind.FORBIDDEN);
         assertThatThrownBy(() -> group(Errors.NOT_COORDINATOR)).hasMessageContaining("NOT_COORDINATOR");
     }
 
     private static MirrorFetchResult answer(FetchResponseData response) {
-        return new MirrorFetchRequest(List.of(new SourceCluster.Read(ORDERS, new TopicId(1, 1), 0, 0, -1)), 0, 1_000)
+        return new MirrorFetchRequest(
+                        List.of(new SourceClusterClient.Read(ORDERS, new TopicId(1, 1), 0, 0, -1)), 0, 1_000)
                 .results(FetchResponse.of(response))
                 .get(ORDERS);
     }
 
-    private static SourceCluster.GroupState group(Errors error) {
+    private static SourceClusterClient.GroupState group(Errors error) {
         return MirrorGroupOffsetReader.state(
                 new ListedGroup().setGroupId("secret"), new OffsetFetchResponseGroup().setErrorCode(error.code()));
     }

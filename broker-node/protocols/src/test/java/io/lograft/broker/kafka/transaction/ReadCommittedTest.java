@@ -7,7 +7,7 @@ import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.transaction.WireProducer.Versions;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.broker.validation.TopicWriteBan;
+import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker.Outcome;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -147,8 +147,8 @@ final class ReadCommittedTest {
     }
 
     private void ban(boolean isMirrored) {
-        broker.checkBy(
-                ProduceRules.of(1 << 16).withWriteBan(Optional.of(new TopicWriteBan("it is read-only", isMirrored))));
+        broker.checkBy(ProduceRules.of(1 << 16)
+                .withWriteBan(Optional.of(new TopicReadOnlyReason("it is read-only", isMirrored))));
     }
 
     @Test

@@ -18,7 +18,7 @@ public final class ClusterBackupRuntime {
     public record Recency(long metadataSavedMs, long offsetsSavedMs, long overdueMs) {}
 
     private final BackupContext context;
-    private final BackupProgress legacy;
+    private final BackupFreshness legacy;
 
     private final MetadataBackupWriter metadata;
     private final RestorePointWriter points;
@@ -34,7 +34,7 @@ public final class ClusterBackupRuntime {
      * @param legacy the backups of offsets that a cluster writes until it supports restore points
      */
     public ClusterBackupRuntime(
-            BackupContext context, RestorePointWriter.PointSources sources, BackupProgress legacy, long intervalMs) {
+            BackupContext context, RestorePointWriter.PointSources sources, BackupFreshness legacy, long intervalMs) {
         this.context = context;
         this.legacy = legacy;
         this.metadata = new MetadataBackupWriter(context);

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.backup;
 
 import io.lograft.broker.cluster.ClusterTask;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
@@ -16,13 +16,13 @@ import java.util.function.LongFunction;
  * Writes backups of the cluster metadata to remote storage. As a {@code ClusterTask}, it runs on one broker for the
  * whole cluster. Owned by: the loop of its {@code BackupContext}.
  */
-public final class MetadataBackupWriter implements BackupPart, ClusterTask {
+public final class MetadataBackupWriter implements ClusterStateBackupStep, ClusterTask {
     private static final long TICK_MS = 2_000;
     private static final int KEPT = 10;
 
     private final BackupContext context;
     /** Null while another broker is in charge. */
-    private RotatingBackupWriter series;
+    private RotatingBackupWriter writer;
 
     private List<Object> digest = List.of();
     private long digestIndex = -1;
@@ -37,11 +37,11 @@ public final class MetadataBackupWriter implements BackupPart, ClusterTask {
     }
 
     long savedMs() {
-        return series == null ? 0 : series.savedMs();
+        return writer == null ? 0 : writer.savedMs();
     }
 
     long overdueMs() {
-        return series == null ? 0 : series.overdueMs();
+        return writer == null ? 0 : writer.overdueMs();
     }
 
     @Override
@@ -61,37 +61,37 @@ public final class MetadataBackupWriter implements BackupPart, ClusterTask {
 
     @Override
     public void onElected(ClusterImage image) {
-        series = new RotatingBackupWriter(context, BackupKeys.METADATA.prefix(image.clusterId()), KEPT);
+        writer = new RotatingBackupWriter(context, BackupObjectKeys.METADATA.prefix(image.clusterId()), KEPT);
     }
 
     @Override
     public void onResigned() {
-        series = null;
+        writer = null;
     }
 
     @Override
     public CompletableFuture<RunResult> run(ClusterImage image) {
-        return series.offer(digestOf(image), image.index(), encoder(image));
+        return writer.offer(digestOf(image), image.index(), encoder(image));
     }
 
     @Override
     public CompletableFuture<Void> save() {
         ClusterImage image = context.image().get();
         return context.tasks().updateOwnership(this, image)
-                ? series.save(
+                ? writer.save(
                         digestOf(image), image.index(), context.loop().clock().wallMs(), encoder(image))
                 : CompletableFuture.failedFuture(new IllegalStateException("this broker saves no metadata now"));
     }
 
     @Override
     public void invalidate() {
-        Optional.ofNullable(series).ifPresent(RotatingBackupWriter::invalidate);
+        Optional.ofNullable(writer).ifPresent(RotatingBackupWriter::invalidate);
     }
 
     private List<Object> digestOf(ClusterImage image) {
         if (image.index() != digestIndex) {
             digestIndex = image.index();
-            digest = MetadataBackupDigest.of(image);
+            digest = MetadataBackupChangeFilter.of(image);
         }
         return digest;
     }

@@ -2,12 +2,12 @@ package io.lograft.broker.remote.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionQuery;
 import io.lograft.broker.remote.point.RestorePointBuilder.PartitionResponse;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
@@ -31,9 +31,9 @@ import java.util.stream.Stream;
  */
 public record RestorePointQueryHandler(
         Supplier<ClusterImage> image,
-        Supplier<CompletableFuture<List<ShardOffsets>>> coordinators,
+        Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> coordinators,
         LeaderOffsetLookup offsets,
-        PartitionRegistry replicas,
+        LocalReplicaRegistry replicas,
         RemoteLogScheduler uploads) {
     /** Queries share the partition loops with records, and must not fill their mailboxes. */
     private static final int QUERY_BATCH_SIZE = 500;
@@ -74,8 +74,8 @@ public record RestorePointQueryHandler(
                                 .toList());
     }
 
-    private boolean matches(ShardOffsets shard, PartitionQuery query) {
-        InternalTopic topic = shard.kind() == BackupKeys.GROUPS ? InternalTopic.OFFSETS : InternalTopic.QUEUES;
+    private boolean matches(GroupOffsetsForBackup shard, PartitionQuery query) {
+        InternalTopic topic = shard.kind() == BackupObjectKeys.GROUPS ? InternalTopic.OFFSETS : InternalTopic.QUEUES;
         return shard.partition() == query.partition().partition()
                 && shard.leaderEpoch() == query.leaderEpoch()
                 && kindOf(query).equals(Optional.of(topic));
@@ -93,7 +93,7 @@ public record RestorePointQueryHandler(
     }
 
     /** It waits for open transactions first, so that a point costs one upload and not many small ones. */
-    private PartitionResponse upload(PartitionQuery query, ReplicaReadView view, long highWatermark) {
+    private PartitionResponse upload(PartitionQuery query, ReplicaReadBounds view, long highWatermark) {
         if (query.uploadBelow() > 0 && query.uploadBelow() <= view.lastStableOffset()) {
             uploads.uploadNow(query.partition(), query.uploadBelow());
         }

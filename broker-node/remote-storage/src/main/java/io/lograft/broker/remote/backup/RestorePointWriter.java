@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.backup;
 
 import io.lograft.broker.cluster.ClusterTask;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.point.RestorePointBuilder;
@@ -47,7 +47,7 @@ public final class RestorePointWriter implements ClusterTask {
     public record PointSources(
             Supplier<CompletableFuture<?>> barrier,
             BiFunction<BrokerId, List<PartitionQuery>, CompletableFuture<List<PartitionResponse>>> leaders,
-            BackupPart schemas) {}
+            ClusterStateBackupStep schemas) {}
 
     /** The result of {@link #takeNow}. */
     public sealed interface PointOutcome {
@@ -89,7 +89,7 @@ public final class RestorePointWriter implements ClusterTask {
     private final List<Waiter> callers = new ArrayList<>();
 
     /** Null while another broker is in charge. */
-    private RotatingBackupWriter series;
+    private RotatingBackupWriter writer;
     /** Null between two attempts. */
     private Attempt running;
     /** Null until this series has saved a point. */
@@ -126,7 +126,7 @@ public final class RestorePointWriter implements ClusterTask {
             wantedNumber = attemptCount + 1;
             callers.add(new Waiter(wantedNumber, nowMs() + timeoutMs, caller));
             context.tasks().tickNow(this);
-            if (series == null) {
+            if (writer == null) {
                 declineCallers();
             }
         });
@@ -150,8 +150,8 @@ public final class RestorePointWriter implements ClusterTask {
 
     @Override
     public void onElected(ClusterImage image) {
-        series = new RotatingBackupWriter(context, BackupKeys.POINTS.prefix(image.clusterId()), KEPT);
-        series.loadLastBackupTime();
+        writer = new RotatingBackupWriter(context, BackupObjectKeys.POINTS.prefix(image.clusterId()), KEPT);
+        writer.loadLastBackupTime();
         dueMs = nowMs();
     }
 
@@ -178,7 +178,7 @@ public final class RestorePointWriter implements ClusterTask {
         if (isOutdated || (running == null && (nowMs() >= dueMs || wantedNumber > attemptCount))) {
             if (wantedNumber > attemptCount) {
                 // An operator's point replaces whatever backup the store may have lost.
-                series.invalidate();
+                writer.invalidate();
                 metadata.invalidate();
                 sources.schemas().invalidate();
             }
@@ -189,7 +189,7 @@ public final class RestorePointWriter implements ClusterTask {
 
     @Override
     public void onResigned() {
-        series = null;
+        writer = null;
         running = null;
         saved = null;
         status = PointStatus.NONE;
@@ -205,7 +205,7 @@ public final class RestorePointWriter implements ClusterTask {
 
     private void publish() {
         status = new PointStatus(
-                saved == null || series.savedMs() == 0 ? series.savedMs() : saved.wallMs,
+                saved == null || writer.savedMs() == 0 ? writer.savedMs() : saved.wallMs,
                 running == null ? 0 : nowMs() - running.begunMs,
                 Optional.ofNullable(running).map(attempt -> attempt.blockedReason));
     }
@@ -262,8 +262,8 @@ public final class RestorePointWriter implements ClusterTask {
         private void queryLeaders() {
             blockedReason = draft.blockedReason().orElseThrow();
             CompletableFuture<?>[] responses = draft.queries().entrySet().stream()
-                    .map(asked -> sources.leaders()
-                            .apply(asked.getKey(), asked.getValue())
+                    .map(requested -> sources.leaders()
+                            .apply(requested.getKey(), requested.getValue())
                             .thenAcceptAsync(parts -> parts.forEach(draft::onResponse), context.loop()))
                     .toArray(CompletableFuture[]::new);
             await(CompletableFuture.allOf(responses), blockedReason, () -> {
@@ -295,7 +295,7 @@ public final class RestorePointWriter implements ClusterTask {
                     && point.queues().isEmpty();
             List<?> content = isEmpty || metadata.savedMs() == 0 ? List.of() : List.of(point);
             await(
-                    series.save(content, order, wallMs, timeMs -> point.encode()),
+                    writer.save(content, order, wallMs, timeMs -> point.encode()),
                     RestorePointBlockedReason.STORE,
                     () -> {
                         saved = this;

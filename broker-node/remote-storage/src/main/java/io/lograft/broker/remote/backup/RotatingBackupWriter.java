@@ -3,7 +3,7 @@ package io.lograft.broker.remote.backup;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.cluster.ClusterTask.RunResult;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.Feature;
@@ -130,17 +130,17 @@ public final class RotatingBackupWriter {
     }
 
     /** Sorts after the other backups of its order, even if the clock has gone back. */
-    private BackupKeys.Version next(List<String> before, long order, long wallMs) {
+    private BackupObjectKeys.Version next(List<String> before, long order, long wallMs) {
         long timeMs = before.stream()
-                .flatMap(key -> BackupKeys.parse(key).stream())
+                .flatMap(key -> BackupObjectKeys.parse(key).stream())
                 .filter(version -> version.order() == order)
                 .mapToLong(version -> version.timeMs() + 1)
                 .reduce(wallMs, Math::max);
-        return new BackupKeys.Version(directory, order, timeMs);
+        return new BackupObjectKeys.Version(directory, order, timeMs);
     }
 
     private CompletableFuture<List<String>> write(
-            List<String> before, BackupKeys.Version version, LongFunction<byte[]> bytesAt) {
+            List<String> before, BackupObjectKeys.Version version, LongFunction<byte[]> bytesAt) {
         List<String> after = new ArrayList<>(before);
         after.add(version.key());
         after.sort(null);
@@ -171,13 +171,14 @@ public final class RotatingBackupWriter {
     }
 
     private void updateSavedTime(List<String> present) {
-        present.forEach(key -> BackupKeys.parse(key).ifPresent(version -> savedMs = version.timeMs()));
+        present.forEach(key -> BackupObjectKeys.parse(key).ifPresent(version -> savedMs = version.timeMs()));
     }
 
     /** The first keys, up to the oldest backup that is kept. */
     private List<String> outdated(List<String> all) {
-        List<String> whole =
-                all.stream().filter(key -> BackupKeys.parse(key).isPresent()).toList();
+        List<String> whole = all.stream()
+                .filter(key -> BackupObjectKeys.parse(key).isPresent())
+                .toList();
         int count = whole.size() <= keptCount ? 0 : all.indexOf(whole.get(whole.size() - keptCount));
         return List.copyOf(all.subList(0, Math.min(count, ObjectStore.KEYS_MAX)));
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.remote.backup;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.cluster.ClusterTask;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  *
  * @param <S> an immutable state of the registry. A state that equals the saved one is not saved again
  */
-public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
+public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, ClusterTask {
     private static final long TICK_MS = 2_000;
     private static final int KEPT = 3;
 
@@ -36,7 +36,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
     private final Function<S, SchemasBackup> encoder;
 
     /** Null while another broker is in charge. */
-    private RotatingBackupWriter series;
+    private RotatingBackupWriter writer;
 
     /** Null until it has caught up for this series. */
     private Confirmed<S> confirmed;
@@ -81,15 +81,15 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
 
     @Override
     public void invalidate() {
-        Optional.ofNullable(series).ifPresent(RotatingBackupWriter::invalidate);
+        Optional.ofNullable(writer).ifPresent(RotatingBackupWriter::invalidate);
     }
 
     private CompletableFuture<Void> saveNow(S newest, long index) {
-        if (series == null) {
+        if (writer == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("this broker saves no schemas yet"));
         }
         accept(newest, index);
-        return series.save(
+        return writer.save(
                 List.of(newest),
                 confirmed.index(),
                 context.loop().clock().wallMs(),
@@ -115,7 +115,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
     @Override
     public void observe(ClusterImage image) {
         long catchUpMs = isConfirmed() ? 0 : context.tasks().lagMs(this);
-        overdueMs = series == null ? 0 : Math.max(series.overdueMs(), catchUpMs);
+        overdueMs = writer == null ? 0 : Math.max(writer.overdueMs(), catchUpMs);
     }
 
     private boolean isConfirmed() {
@@ -129,12 +129,12 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
 
     @Override
     public void onElected(ClusterImage image) {
-        series = new RotatingBackupWriter(context, BackupKeys.SCHEMAS.prefix(image.clusterId()), KEPT);
+        writer = new RotatingBackupWriter(context, BackupObjectKeys.SCHEMAS.prefix(image.clusterId()), KEPT);
     }
 
     @Override
     public void onResigned() {
-        series = null;
+        writer = null;
         confirmed = null;
     }
 
@@ -143,7 +143,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
         if (isConfirmed()) {
             return offer(confirmed);
         }
-        RotatingBackupWriter startedFor = series;
+        RotatingBackupWriter startedFor = writer;
         return catchUp.get()
                 .handleAsync((done, failure) -> caughtUp(startedFor, image.index(), failure), context.loop())
                 .thenCompose(Function.identity());
@@ -155,7 +155,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
             return completedFuture(RunResult.UNFINISHED);
         }
         Optional<S> newest = state.get();
-        if (!startedFor.equals(series) || newest.isEmpty()) {
+        if (!startedFor.equals(writer) || newest.isEmpty()) {
             return completedFuture(RunResult.IDLE);
         }
         accept(newest.get(), index);
@@ -163,7 +163,7 @@ public final class SchemaBackupWriter<S> implements BackupPart, ClusterTask {
     }
 
     private CompletableFuture<RunResult> offer(Confirmed<S> newest) {
-        return series.offer(
+        return writer.offer(
                 List.of(newest.state()),
                 newest.index(),
                 timeMs -> encoder.apply(newest.state()).encode());

@@ -26,24 +26,24 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
     /** Lists the directory, and reads its newest readable backup. */
     public static <T> CompletableFuture<NewestBackup<T>> in(
             AsyncObjectStore store, String directory, Format<T> format) {
-        return store.listAll(directory).thenCompose(keys -> among(store, BackupKeys.versions(keys), format));
+        return store.listAll(directory).thenCompose(keys -> among(store, BackupObjectKeys.versions(keys), format));
     }
 
     /** {@code versions} are ascending. It fails only if the store is unavailable. */
     public static <T> CompletableFuture<NewestBackup<T>> among(
-            AsyncObjectStore store, List<BackupKeys.Version> versions, Format<T> format) {
+            AsyncObjectStore store, List<BackupObjectKeys.Version> versions, Format<T> format) {
         return amongCurrent(store, versions, format, LISTINGS_MAX);
     }
 
     /** A cluster that runs may have pruned the listed backups by now, because it has written newer ones. */
     private static <T> CompletableFuture<NewestBackup<T>> amongCurrent(
-            AsyncObjectStore store, List<BackupKeys.Version> versions, Format<T> format, int listingsLeft) {
+            AsyncObjectStore store, List<BackupObjectKeys.Version> versions, Format<T> format, int listingsLeft) {
         return newestReadable(store, versions, format).thenCompose(found -> {
             if (found.notes.isEmpty() || listingsLeft == 0) {
                 return CompletableFuture.completedFuture(found);
             }
             return store.listAll(versions.getLast().directory())
-                    .thenApply(BackupKeys::versions)
+                    .thenApply(BackupObjectKeys::versions)
                     .thenCompose(now -> versions.containsAll(now)
                             ? CompletableFuture.completedFuture(found)
                             : amongCurrent(store, now, format, listingsLeft - 1));
@@ -51,11 +51,11 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
     }
 
     private static <T> CompletableFuture<NewestBackup<T>> newestReadable(
-            AsyncObjectStore store, List<BackupKeys.Version> versions, Format<T> format) {
+            AsyncObjectStore store, List<BackupObjectKeys.Version> versions, Format<T> format) {
         if (versions.isEmpty()) {
             return CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()));
         }
-        BackupKeys.Version newest = versions.getLast();
+        BackupObjectKeys.Version newest = versions.getLast();
         AsyncObjectStore.Decoder<T> decoder = bytes -> format.decode(newest.key(), bytes);
         return store.get(newest.key())
                 .thenCompose(decoder::decodeToFuture)

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.format;
 
 import io.lograft.broker.log.state.AbortedTransaction;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.model.EpochStart;
@@ -104,7 +104,7 @@ public final class RemoteObjectBuilder {
         producers.expire(wallMs - producerExpiryMs);
         byte[] index = new RemoteObjectIndex(chunks, List.copyOf(abortedByMarker.values())).encode();
         // A log that continues at the object's end has none of the batches of a transaction that is open there.
-        byte[] snapshot = ProducerSnapshot.encode(ProducerStates.withoutOpenTransactions(
+        byte[] snapshot = ProducerSnapshotCodec.encode(ProducerStates.withoutOpenTransactions(
                 ProducerStates.newest(producers.entries(), PRODUCER_ENTRIES_MAX)));
         List<ByteBuffer> all = new ArrayList<>(parts);
         all.add(ByteBuffer.wrap(index));

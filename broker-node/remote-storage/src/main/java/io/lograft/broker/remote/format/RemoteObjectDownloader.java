@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.format;
 
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -94,7 +94,7 @@ public record RemoteObjectDownloader(AsyncObjectStore store) {
     public CompletableFuture<List<ProducerStates.Entry>> producers(RemoteObject object) {
         return decoded(
                 store.get(object.key(), object.producersPosition(), object.producerBytes()),
-                bytes -> ProducerSnapshot.decode(bytes)
+                bytes -> ProducerSnapshotCodec.decode(bytes)
                         .orElseThrow(() -> ObjectStoreException.damaged(
                                 object.key(), "the checksum of the producers does not match")));
     }

@@ -1,11 +1,11 @@
 package io.lograft.broker.remote.inspect;
 
 import io.lograft.broker.remote.backup.MetadataBackupWriter;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.remote.legacy.OffsetsBackup;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
@@ -19,30 +19,31 @@ import java.util.stream.Collectors;
  * Verifies that the newest backup in each backup directory of remote storage is readable. These are the backups that a
  * cluster restore would use. Blocking; not thread-safe.
  */
-record BackupVerifier(BucketVerificationStep step, ClusterImage image) {
+record BackupVerifier(BucketVerificationCallState step, ClusterImage image) {
     void run() throws ObjectStoreException {
-        boolean hasMetadata = check(BackupKeys.METADATA, MetadataBackupWriter::decode);
-        check(BackupKeys.SCHEMAS, SchemasBackup::decode);
-        boolean hasPoint = image.supports(Feature.RESTORE_POINTS) && check(BackupKeys.POINTS, RestorePoint::decode);
+        boolean hasMetadata = check(BackupObjectKeys.METADATA, MetadataBackupWriter::decode);
+        check(BackupObjectKeys.SCHEMAS, SchemasBackup::decode);
+        boolean hasPoint =
+                image.supports(Feature.RESTORE_POINTS) && check(BackupObjectKeys.POINTS, RestorePoint::decode);
         if (!hasPoint) {
-            check(BackupKeys.GROUPS, OffsetsBackup::decode);
-            check(BackupKeys.QUEUES, OffsetsBackup::decode);
-        } else if (!hasMetadata && !check(BackupKeys.METADATA, MetadataBackupWriter::decode)) {
+            check(BackupObjectKeys.GROUPS, LegacyOffsetBackup::decode);
+            check(BackupObjectKeys.QUEUES, LegacyOffsetBackup::decode);
+        } else if (!hasMetadata && !check(BackupObjectKeys.METADATA, MetadataBackupWriter::decode)) {
             // A new cluster may have no backup yet, but it writes its metadata before its first restore point.
-            String directory = BackupKeys.METADATA.prefix(image.clusterId());
+            String directory = BackupObjectKeys.METADATA.prefix(image.clusterId());
             found(directory, directory + " has no backup of the metadata");
         }
     }
 
     /** Verifies the backups of one kind. Returns false if the object store has none. */
-    private boolean check(BackupKeys kind, NewestBackup.Format<?> format) throws ObjectStoreException {
-        Map<String, List<BackupKeys.Version>> directories =
-                BackupKeys.versions(BlockingStoreCalls.await(step.store().listAll(kind.prefix(image.clusterId()))))
-                        .stream()
-                        .collect(Collectors.groupingBy(
-                                BackupKeys.Version::directory, TreeMap::new, Collectors.toList()));
-        for (List<BackupKeys.Version> versions : directories.values()) {
-            NewestBackup<?> newest = BlockingStoreCalls.await(NewestBackup.among(step.store(), versions, format));
+    private boolean check(BackupObjectKeys kind, NewestBackup.Format<?> format) throws ObjectStoreException {
+        Map<String, List<BackupObjectKeys.Version>> directories = BackupObjectKeys.versions(
+                        ObjectStoreRequestAwaiter.await(step.store().listAll(kind.prefix(image.clusterId()))))
+                .stream()
+                .collect(Collectors.groupingBy(BackupObjectKeys.Version::directory, TreeMap::new, Collectors.toList()));
+        for (List<BackupObjectKeys.Version> versions : directories.values()) {
+            NewestBackup<?> newest =
+                    ObjectStoreRequestAwaiter.await(NewestBackup.among(step.store(), versions, format));
             newest.notes().forEach(damage -> found(versions.getLast().directory(), damage));
             newest.content().ifPresent(intact -> step.verifiedBackup());
         }

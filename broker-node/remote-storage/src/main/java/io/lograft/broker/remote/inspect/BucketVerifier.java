@@ -27,7 +27,7 @@ public record BucketVerifier(AsyncObjectStore store, BucketVerifierMetadataView 
      */
     public VerifyStorageResponse verify(Optional<TopicId> topic, VerifyStorageRequest request)
             throws ObjectStoreException {
-        BucketVerificationStep step = new BucketVerificationStep(this, request.getQuick());
+        BucketVerificationCallState step = new BucketVerificationCallState(this, request.getQuick());
         ClusterImage image = metadata.confirmed();
         if (topic.isEmpty() && !request.hasCursor()) {
             new BackupVerifier(step, image).run();
@@ -48,7 +48,7 @@ public record BucketVerifier(AsyncObjectStore store, BucketVerifierMetadataView 
     }
 
     private static VerificationCursor verifyPartitions(
-            BucketVerificationStep step, ClusterImage image, Optional<TopicId> topic, VerificationCursor cursor)
+            BucketVerificationCallState step, ClusterImage image, Optional<TopicId> topic, VerificationCursor cursor)
             throws ObjectStoreException {
         PartitionId first = cursor.getTopicId().isEmpty()
                 ? new PartitionId(new TopicId(0, 0), 0)

@@ -45,11 +45,11 @@ public final class ObjectStoreAccessCheck {
                 .setCheckId(checkId)
                 .setStep(step)
                 .build();
-        Map<BrokerId, CompletableFuture<ProbeStorageResponse>> asked = new TreeMap<>();
+        Map<BrokerId, CompletableFuture<ProbeStorageResponse>> requested = new TreeMap<>();
         brokers.forEach(broker ->
-                asked.put(broker, probes.apply(broker, request).exceptionally(silence -> silent(broker, silence))));
+                requested.put(broker, probes.apply(broker, request).exceptionally(silence -> silent(broker, silence))));
         Map<BrokerId, ProbeStorageResponse> responses = new TreeMap<>();
-        asked.forEach((broker, response) -> {
+        requested.forEach((broker, response) -> {
             responses.put(broker, response.join());
             note(broker, response.join().getStore());
         });

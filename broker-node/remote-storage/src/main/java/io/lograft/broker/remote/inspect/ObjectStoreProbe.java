@@ -77,8 +77,8 @@ public record ObjectStoreProbe(BrokerId self, String url, AsyncObjectStore store
 
     private <T> T timed(Supplier<CompletableFuture<T>> request, LongConsumer durationMs) throws ObjectStoreException {
         long beginMs = clock.nowMs();
-        T answer = BlockingStoreCalls.await(request.get(), REQUEST_SECONDS);
+        T response = ObjectStoreRequestAwaiter.await(request.get(), REQUEST_SECONDS);
         durationMs.accept(clock.nowMs() - beginMs);
-        return answer;
+        return response;
     }
 }

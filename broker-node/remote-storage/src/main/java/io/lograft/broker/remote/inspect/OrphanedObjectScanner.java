@@ -53,12 +53,12 @@ final class OrphanedObjectScanner {
         }
     }
 
-    private final BucketVerificationStep step;
+    private final BucketVerificationCallState step;
     private final RemoteObjectDownloader downloader;
     private final LastList manifest = new LastList();
     private final LastList page = new LastList();
 
-    OrphanedObjectScanner(BucketVerificationStep step) {
+    OrphanedObjectScanner(BucketVerificationCallState step) {
         this.step = step;
         this.downloader = new RemoteObjectDownloader(step.store());
     }
@@ -70,7 +70,7 @@ final class OrphanedObjectScanner {
             // A topic may be purged or created during the listing, and is then in only one of the two images.
             ClusterImage before = step.metadata().image().get();
             List<ObjectStore.Listed> listing =
-                    BlockingStoreCalls.await(step.store().list(prefix, last));
+                    ObjectStoreRequestAwaiter.await(step.store().list(prefix, last));
             if (listing.isEmpty()) {
                 return Optional.empty();
             }
@@ -133,11 +133,11 @@ final class OrphanedObjectScanner {
     private boolean mayBeReferenced(String key, long baseOffset, RemoteLogRecord pointer) throws ObjectStoreException {
         Optional<List<RemoteObject>> entries = manifest.of(
                 pointer.manifestKey(),
-                () -> BlockingStoreCalls.await(downloader.manifest(pointer.manifestKey()))
+                () -> ObjectStoreRequestAwaiter.await(downloader.manifest(pointer.manifestKey()))
                         .entries());
         Optional<RemoteObject> holder = entries.flatMap(all -> RemoteObject.holding(all, baseOffset));
         if (holder.filter(entry -> entry.isPage() && !entry.key().equals(key)).isPresent()) {
-            entries = page.of(holder.get().key(), () -> BlockingStoreCalls.await(downloader.page(holder.get())));
+            entries = page.of(holder.get().key(), () -> ObjectStoreRequestAwaiter.await(downloader.page(holder.get())));
         }
         return entries.map(all -> all.stream().anyMatch(entry -> entry.key().equals(key)))
                 .orElse(true);

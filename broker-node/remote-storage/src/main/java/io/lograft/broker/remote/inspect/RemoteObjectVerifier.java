@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.inspect;
 
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectIndex;
@@ -24,7 +24,7 @@ record RemoteObjectVerifier(AsyncObjectStore store, RemoteObject object) {
         int producersEnd = object.indexBytes() + object.producerBytes();
         int footerBytes = producersEnd + RemoteObjectTrailer.SIZE_BYTES;
         // One more byte shows an object that is too long.
-        byte[] footer = BlockingStoreCalls.await(store.get(key, object.sizeBytes(), footerBytes + 1));
+        byte[] footer = ObjectStoreRequestAwaiter.await(store.get(key, object.sizeBytes(), footerBytes + 1));
         if (footer.length != footerBytes) {
             throw ObjectStoreException.damaged(
                     key,
@@ -37,7 +37,7 @@ record RemoteObjectVerifier(AsyncObjectStore store, RemoteObject object) {
         if (!RemoteObjectTrailer.decode(trailer, object.storedBytes()).equals(Optional.of(expected))) {
             throw ObjectStoreException.damaged(key, "its trailer does not match the manifest");
         }
-        if (ProducerSnapshot.decode(Arrays.copyOfRange(footer, object.indexBytes(), producersEnd))
+        if (ProducerSnapshotCodec.decode(Arrays.copyOfRange(footer, object.indexBytes(), producersEnd))
                 .isEmpty()) {
             throw ObjectStoreException.damaged(key, "the checksum of the producers does not match");
         }
@@ -54,6 +54,6 @@ record RemoteObjectVerifier(AsyncObjectStore store, RemoteObject object) {
                 .map(chunk -> new RemoteObjectDownloader(store).chunk(object, chunk))
                 .toList();
         // All requests end first, so that those of damaged objects do not pile up.
-        BlockingStoreCalls.await(CompletableFuture.allOf(downloads.toArray(CompletableFuture[]::new)));
+        ObjectStoreRequestAwaiter.await(CompletableFuture.allOf(downloads.toArray(CompletableFuture[]::new)));
     }
 }

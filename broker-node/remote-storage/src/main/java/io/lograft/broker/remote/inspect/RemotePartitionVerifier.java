@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Verifies one partition's objects in remote storage from a given offset, until the {@link BucketVerificationStep}
+ * Verifies one partition's objects in remote storage from a given offset, until the {@link BucketVerificationCallState}
  * reaches its limit of time or findings. Blocking; not thread-safe.
  *
  * <p>The partition's leader may delete an object during the verification. So a missing object is a problem only if the
@@ -25,7 +25,7 @@ final class RemotePartitionVerifier {
     /** The chunks that are in memory at a time. */
     private static final int WINDOW_CHUNKS = 8;
 
-    private final BucketVerificationStep step;
+    private final BucketVerificationCallState step;
     private final AsyncObjectStore store;
     private final String topic;
     private final long endOffset;
@@ -38,7 +38,7 @@ final class RemotePartitionVerifier {
 
     /** Verifies the offsets from {@code offset} to below {@code endOffset}, and leaves out what is uploaded later. */
     RemotePartitionVerifier(
-            BucketVerificationStep step, String topic, RemoteLogRecord pointer, long offset, long endOffset) {
+            BucketVerificationCallState step, String topic, RemoteLogRecord pointer, long offset, long endOffset) {
         this.step = step;
         this.store = step.store();
         this.topic = topic;
@@ -60,7 +60,8 @@ final class RemotePartitionVerifier {
     private void verifyManifest(RemoteLogRecord current) throws ObjectStoreException {
         RemoteManifest manifest;
         try {
-            manifest = BlockingStoreCalls.await(new RemoteObjectDownloader(store).manifest(current.manifestKey()));
+            manifest =
+                    ObjectStoreRequestAwaiter.await(new RemoteObjectDownloader(store).manifest(current.manifestKey()));
             RemoteManifestValidator.check(current, manifest);
         } catch (ObjectStoreException failure) {
             report(failure, current.manifestKey(), current.extent().startOffset(), endOffset);
@@ -93,7 +94,7 @@ final class RemotePartitionVerifier {
     }
 
     private boolean verifyPage(RemoteObject page) throws ObjectStoreException {
-        List<RemoteObject> objects = BlockingStoreCalls.await(new RemoteObjectDownloader(store).page(page));
+        List<RemoteObject> objects = ObjectStoreRequestAwaiter.await(new RemoteObjectDownloader(store).page(page));
         RemoteManifestValidator.checkPage(page, objects);
         return verifyEntries(objects);
     }

@@ -45,19 +45,19 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
          * Returns whether the selected output topics have uploaded everything that the group wrote for the input below
          * this checkpoint's offsets.
          */
-        public boolean isCovered(Predicate<TopicId> topics, SurvivingEpochEndOffsets uploaded) {
+        public boolean isCovered(Predicate<TopicId> topics, RestoreEpochEndOffsetLookup uploaded) {
             return ends.entrySet().stream()
                     .filter(end -> topics.test(end.getKey().topic()))
                     .allMatch(end -> endOf(end.getKey(), uploaded) >= end.getValue());
         }
 
-        private long endOf(PartitionId partition, SurvivingEpochEndOffsets kept) {
+        private long endOf(PartitionId partition, RestoreEpochEndOffsetLookup kept) {
             return kept.of(partition, leaderEpochs.getOrDefault(partition, Integer.MAX_VALUE));
         }
     }
 
     /** The newest checkpoint for which these topics have uploaded everything. */
-    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, SurvivingEpochEndOffsets uploaded) {
+    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, RestoreEpochEndOffsetLookup uploaded) {
         return checkpoints.reversed().stream()
                 .filter(checkpoint -> checkpoint.isCovered(topics, uploaded))
                 .findFirst();
@@ -71,7 +71,7 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
      * @param inputs no offset passes the records that were written after a restore of its partition
      */
     public List<BackedUpGroupOffset> rewindTo(
-            Checkpoint checkpoint, List<BackedUpGroupOffset> offsets, SurvivingEpochEndOffsets inputs) {
+            Checkpoint checkpoint, List<BackedUpGroupOffset> offsets, RestoreEpochEndOffsetLookup inputs) {
         Set<PartitionId> read =
                 checkpoint.offsets.stream().map(BackedUpGroupOffset::partition).collect(Collectors.toSet());
         Map<PartitionId, BackedUpGroupOffset> lowest = new LinkedHashMap<>();
@@ -98,7 +98,7 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
         RemoteFileEnvelope.writeList(whole, checkpoints, (checkpoint, out) -> {
             RemoteFileEnvelope.writeList(out, checkpoint.offsets, BackedUpGroupOffset::write);
             RemoteFileEnvelope.writeEnds(out, checkpoint.ends);
-            OffsetsBackup.writeEpochs(out, checkpoint.leaderEpochs);
+            LegacyOffsetBackup.writeEpochs(out, checkpoint.leaderEpochs);
         });
     }
 
@@ -111,6 +111,6 @@ public record BackedUpGroupCheckpoints(String group, SortedSet<TopicId> outputs,
                         in -> new Checkpoint(
                                 RemoteFileEnvelope.readList(in, BackedUpGroupOffset::read),
                                 RemoteFileEnvelope.readEnds(in),
-                                OffsetsBackup.readEpochs(in))));
+                                LegacyOffsetBackup.readEpochs(in))));
     }
 }

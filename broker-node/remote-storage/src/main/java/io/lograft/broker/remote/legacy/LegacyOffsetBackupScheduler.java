@@ -1,9 +1,9 @@
 package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.BackupProgress;
+import io.lograft.broker.remote.backup.BackupFreshness;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.RotatingBackupWriter;
-import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.ClusterImage;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * version is too old for restore points, the cluster-wide offset backups that replace it. Owned by: the backup event
  * loop.
  */
-public final class LegacyOffsetBackupScheduler implements BackupProgress {
+public final class LegacyOffsetBackupScheduler implements BackupFreshness {
     private static final long TICK_MS = 2_000;
 
     /** Queries high watermarks in the leader epochs that this broker knows. Omits partitions that do not respond. */
@@ -36,14 +36,14 @@ public final class LegacyOffsetBackupScheduler implements BackupProgress {
     private record Term(String directory, int leaderEpoch) {}
 
     private final BackupContext context;
-    private final Supplier<CompletableFuture<List<ShardOffsets>>> coordinators;
+    private final Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> coordinators;
     private final Ends ends;
     private Map<Term, LegacyOffsetBackupWriter> offsets = Map.of();
     private boolean isCollecting;
     private Set<TopicId> deletedTopics = Set.of();
 
     public LegacyOffsetBackupScheduler(
-            BackupContext context, Supplier<CompletableFuture<List<ShardOffsets>>> coordinators, Ends ends) {
+            BackupContext context, Supplier<CompletableFuture<List<GroupOffsetsForBackup>>> coordinators, Ends ends) {
         this.context = context;
         this.coordinators = coordinators;
         this.ends = ends;
@@ -92,11 +92,11 @@ public final class LegacyOffsetBackupScheduler implements BackupProgress {
             return;
         }
         isCollecting = true;
-        ClusterImage asked = context.image().get();
+        ClusterImage requested = context.image().get();
         var unused = coordinators
                 .get()
                 .thenCompose(shards -> endsOfOutputs(shards)
-                        .thenAccept(found -> context.loop().execute(() -> save(asked, shards, found))))
+                        .thenAccept(found -> context.loop().execute(() -> save(requested, shards, found))))
                 .whenComplete((done, failure) -> context.loop().execute(() -> {
                     if (failure != null) {
                         throw new IllegalStateException("the coordinators have failed to tell their offsets", failure);
@@ -105,27 +105,28 @@ public final class LegacyOffsetBackupScheduler implements BackupProgress {
                 }));
     }
 
-    private CompletableFuture<Map<PartitionId, Long>> endsOfOutputs(List<ShardOffsets> shards) {
+    private CompletableFuture<Map<PartitionId, Long>> endsOfOutputs(List<GroupOffsetsForBackup> shards) {
         Set<TopicId> outputs = new HashSet<>();
         shards.forEach(shard -> shard.outputs().values().forEach(outputs::addAll));
         return outputs.isEmpty()
                 ? CompletableFuture.completedFuture(Map.of())
-                : ends.of(LegacyOffsetCheckpointer.partitionsOf(context.image().get(), outputs)
+                : ends.of(LegacyBackupCheckpointBuilder.partitionsOf(
+                                context.image().get(), outputs)
                         .collect(Collectors.toSet()));
     }
 
-    private void save(ClusterImage asked, List<ShardOffsets> shards, Map<PartitionId, Long> outputEnds) {
+    private void save(ClusterImage requested, List<GroupOffsetsForBackup> shards, Map<PartitionId, Long> outputEnds) {
         ClusterImage image = context.image().get();
         Map<Term, LegacyOffsetBackupWriter> led = new HashMap<>();
-        for (ShardOffsets shard : shards) {
+        for (GroupOffsetsForBackup shard : shards) {
             Term term = new Term(shard.kind().prefix(image.clusterId()) + shard.partition() + "/", shard.leaderEpoch());
             LegacyOffsetBackupWriter series =
                     offsets.getOrDefault(term, new LegacyOffsetBackupWriter(context, term.directory()));
             led.put(term, series);
-            if (shard.offsets().stream().noneMatch(offset -> isRestoredSince(asked, image, offset))) {
+            if (shard.offsets().stream().noneMatch(offset -> isRestoredSince(requested, image, offset))) {
                 series.offer(
                         shard,
-                        new LegacyOffsetCheckpointer(
+                        new LegacyBackupCheckpointBuilder(
                                 image, outputEnds, context.loop().clock().wallMs()));
             }
         }
@@ -133,9 +134,9 @@ public final class LegacyOffsetBackupScheduler implements BackupProgress {
     }
 
     /** Such an offset may stand for records that are given up. The next backup has the lowered one. */
-    private static boolean isRestoredSince(ClusterImage asked, ClusterImage now, BackedUpGroupOffset offset) {
+    private static boolean isRestoredSince(ClusterImage requested, ClusterImage now, BackedUpGroupOffset offset) {
         TopicId id = offset.partition().topic();
         return now.topic(id).map(TopicImage::restoredEpoch).orElse(0)
-                > asked.topic(id).map(TopicImage::restoredEpoch).orElse(0);
+                > requested.topic(id).map(TopicImage::restoredEpoch).orElse(0);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.model.PartitionId;
@@ -34,12 +34,13 @@ public record LegacyOffsetBackupSet(
     public static final LegacyOffsetBackupSet NONE = joined(List.of());
 
     public static CompletableFuture<LegacyOffsetBackupSet> read(
-            AsyncObjectStore store, String clusterId, BackupKeys kind) {
+            AsyncObjectStore store, String clusterId, BackupObjectKeys kind) {
         return store.listAll(kind.prefix(clusterId)).thenCompose(keys -> {
-            var shards = BackupKeys.versions(keys).stream()
-                    .collect(Collectors.groupingBy(BackupKeys.Version::directory, TreeMap::new, Collectors.toList()));
+            var shards = BackupObjectKeys.versions(keys).stream()
+                    .collect(Collectors.groupingBy(
+                            BackupObjectKeys.Version::directory, TreeMap::new, Collectors.toList()));
             var reads = shards.values().stream()
-                    .map(versions -> NewestBackup.among(store, versions, OffsetsBackup::decode))
+                    .map(versions -> NewestBackup.among(store, versions, LegacyOffsetBackup::decode))
                     .toList();
             return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                     .thenApply(all ->
@@ -51,8 +52,8 @@ public record LegacyOffsetBackupSet(
         return Optional.ofNullable(stagesOfOffsets.get(Map.entry(offset.group(), offset.partition())));
     }
 
-    private static LegacyOffsetBackupSet joined(List<NewestBackup<OffsetsBackup>> shards) {
-        List<OffsetsBackup> backups =
+    private static LegacyOffsetBackupSet joined(List<NewestBackup<LegacyOffsetBackup>> shards) {
+        List<LegacyOffsetBackup> backups =
                 shards.stream().flatMap(shard -> shard.content().stream()).toList();
         Map<BackedUpGroupOffset, Integer> leaderEpochs = new HashMap<>();
         backups.forEach(backup -> backup.offsets().stream()
@@ -60,7 +61,7 @@ public record LegacyOffsetBackupSet(
                 .forEach(
                         offset -> leaderEpochs.put(offset, backup.leaderEpochs().get(offset.partition()))));
         Map<Map.Entry<String, PartitionId>, BackedUpGroupCheckpoints> stagesOfOffsets = new HashMap<>();
-        for (OffsetsBackup backup : backups) {
+        for (LegacyOffsetBackup backup : backups) {
             Map<String, List<BackedUpGroupOffset>> offsets = BackedUpGroupOffset.byGroup(backup.offsets());
             for (BackedUpGroupCheckpoints stage : backup.stages().orElse(List.of())) {
                 offsets.getOrDefault(stage.group(), List.of())

@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.RotatingBackupWriter;
-import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.metadata.command.Feature;
@@ -23,10 +23,10 @@ final class LegacyOffsetBackupWriter {
 
     private final BackupContext context;
     private final String directory;
-    private final RotatingBackupWriter series;
+    private final RotatingBackupWriter writer;
 
     /** Empty if the former backups are damaged, or are those of another cluster. */
-    private Optional<OffsetsBackup> last = Optional.empty();
+    private Optional<LegacyOffsetBackup> last = Optional.empty();
 
     private boolean isLoaded;
     private boolean isLoading;
@@ -35,39 +35,39 @@ final class LegacyOffsetBackupWriter {
     LegacyOffsetBackupWriter(BackupContext context, String directory) {
         this.context = context;
         this.directory = directory;
-        this.series = new RotatingBackupWriter(context, directory, KEPT);
+        this.writer = new RotatingBackupWriter(context, directory, KEPT);
     }
 
     long savedMs() {
-        return series.savedMs();
+        return writer.savedMs();
     }
 
     long overdueMs() {
         return !isLoaded && loadingSinceMs != Long.MAX_VALUE
                 ? context.loop().clock().nowMs() - loadingSinceMs
-                : series.overdueMs();
+                : writer.overdueMs();
     }
 
     /** Saves the offsets if they have changed. The caller repeats this, which retries failures. */
-    void offer(ShardOffsets shard, LegacyOffsetCheckpointer checkpoints) {
+    void offer(GroupOffsetsForBackup shard, LegacyBackupCheckpointBuilder checkpoints) {
         if (!isLoaded) {
             load(() -> offer(shard, checkpoints));
             return;
         }
         List<BackedUpGroupOffset> offsets =
                 shard.offsets().stream().sorted(ORDER).toList();
-        OffsetsBackup next = !checkpoints.image().supports(Feature.OUTPUT_TOPICS)
-                ? new OffsetsBackup(offsets, Optional.empty())
-                : new OffsetsBackup(
+        LegacyOffsetBackup next = !checkpoints.image().supports(Feature.OUTPUT_TOPICS)
+                ? new LegacyOffsetBackup(offsets, Optional.empty())
+                : new LegacyOffsetBackup(
                         offsets,
                         Optional.of(checkpoints.next(last, offsets, shard.outputs())),
                         // An election alone calls for no new backup.
                         last.filter(former -> former.offsets().equals(offsets))
-                                .map(OffsetsBackup::leaderEpochs)
+                                .map(LegacyOffsetBackup::leaderEpochs)
                                 .orElseGet(() -> checkpoints.leaderEpochs(
                                         offsets.stream().map(BackedUpGroupOffset::partition))));
         last = Optional.of(next);
-        var unused = series.offer(
+        var unused = writer.offer(
                 offsets.isEmpty() ? List.of() : List.of(next), shard.leaderEpoch(), timeMs -> next.encode());
     }
 
@@ -77,12 +77,12 @@ final class LegacyOffsetBackupWriter {
         }
         isLoading = true;
         loadingSinceMs = Math.min(loadingSinceMs, context.loop().clock().nowMs());
-        var unused = NewestBackup.in(context.store(), directory, OffsetsBackup::decode)
+        var unused = NewestBackup.in(context.store(), directory, LegacyOffsetBackup::decode)
                 .whenCompleteAsync(
                         (newest, failure) -> {
                             isLoading = false;
                             if (failure != null) {
-                                series.warn("cannot read the last backup", failure);
+                                writer.warn("cannot read the last backup", failure);
                                 return;
                             }
                             // The groups of a restored cluster are older than its first backup.
@@ -93,7 +93,7 @@ final class LegacyOffsetBackupWriter {
                                                     .origin()
                                                     .isEmpty()
                                     ? newest.content()
-                                            .or(() -> Optional.of(new OffsetsBackup(List.of(), Optional.empty())))
+                                            .or(() -> Optional.of(new LegacyOffsetBackup(List.of(), Optional.empty())))
                                     : newest.content();
                             isLoaded = true;
                             then.run();

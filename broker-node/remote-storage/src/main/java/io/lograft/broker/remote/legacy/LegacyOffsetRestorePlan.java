@@ -8,7 +8,7 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -202,7 +202,7 @@ public final class LegacyOffsetRestorePlan {
 
     private boolean isUploaded(TopicId id) {
         return topics.containsKey(id)
-                && RemoteSettingTable.REMOTE_STORAGE
+                && RemoteStorageSettingTable.REMOTE_STORAGE
                         .ofTopic(topics.get(id).configs())
                         .orElse(false);
     }

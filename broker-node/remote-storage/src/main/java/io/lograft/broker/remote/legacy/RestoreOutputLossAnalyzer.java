@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
@@ -33,9 +33,9 @@ public record RestoreOutputLossAnalyzer(ClusterImage image, TopicId topic, Strin
 
     /** The groups at risk and the notes of a restore's report. */
     public CompletableFuture<RestoreTopicResponse> read(AsyncObjectStore store) {
-        return LegacyOffsetBackupSet.read(store, image.clusterId(), BackupKeys.GROUPS)
+        return LegacyOffsetBackupSet.read(store, image.clusterId(), BackupObjectKeys.GROUPS)
                 .thenCombine(
-                        LegacyOffsetBackupSet.read(store, image.clusterId(), BackupKeys.QUEUES),
+                        LegacyOffsetBackupSet.read(store, image.clusterId(), BackupObjectKeys.QUEUES),
                         (groups, queues) -> RestoreTopicResponse.newBuilder()
                                 .addAllGroupsAtRisk(ofGroups(groups))
                                 .addAllGroupsAtRisk(ofQueues(queues))
@@ -104,8 +104,8 @@ public record RestoreOutputLossAnalyzer(ClusterImage image, TopicId topic, Strin
         if (image.topic(topic).isPresent() || !stage.outputs().contains(topic)) {
             return Optional.empty();
         }
-        return stage.newestCovered(topic::equals, SurvivingEpochEndOffsets.uploadedIn(image))
-                .map(checkpoint -> stage.rewindTo(checkpoint, offsets, SurvivingEpochEndOffsets.keptIn(image)));
+        return stage.newestCovered(topic::equals, RestoreEpochEndOffsetLookup.uploadedIn(image))
+                .map(checkpoint -> stage.rewindTo(checkpoint, offsets, RestoreEpochEndOffsetLookup.keptIn(image)));
     }
 
     private RewindOffset toWire(BackedUpGroupOffset offset) {

@@ -1,9 +1,9 @@
 package io.lograft.broker.remote.read;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.state.RemoteOffsetRange;
@@ -11,7 +11,7 @@ import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.offset.RemoteTimestampLookup;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.model.FutureErrors;
@@ -97,7 +97,7 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     @Override
-    public Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+    public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
         if (offset >= partition.log().logStartOffset()) {
             return Optional.empty();
         }
@@ -122,7 +122,7 @@ public final class RemoteLogReader implements FetchBatchSource {
 
     @Override
     public LogReadResult read(
-            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
         LogReadResult local = partition.log().read(offset, limit, endOffsetExclusive, memory);
         return isLocal(partition, offset, local)
@@ -131,10 +131,10 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     @Override
-    public CommittedRead readCommitted(
-            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+    public ReadCommittedResult readCommitted(
+            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException {
-        CommittedRead local = partition.log().readCommitted(offset, limit, endOffsetExclusive, memory);
+        ReadCommittedResult local = partition.log().readCommitted(offset, limit, endOffsetExclusive, memory);
         return isLocal(partition, offset, local.read())
                 ? local
                 : readOlder(partition, offset, limit, endOffsetExclusive);
@@ -146,38 +146,39 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     @Override
-    public void leave(PartitionRuntime partition, long offset) {
+    public void leave(ReplicaRuntime partition, long offset) {
         if (offset < partition.log().logStartOffset()) {
             chunks.leave(positionOf(partition, offset));
         }
     }
 
     /** The local start follows a committed start only after a moment. */
-    private static boolean isLocal(PartitionRuntime partition, long offset, LogReadResult read) {
+    private static boolean isLocal(ReplicaRuntime partition, long offset, LogReadResult read) {
         return read instanceof LogReadResult.OutOfRange outside
                 ? offset >= outside.logStartOffset()
                 : offset >= partition.log().remote().startOffset();
     }
 
-    private CommittedRead readOlder(PartitionRuntime partition, long offset, ReadLimit limit, long end) {
+    private ReadCommittedResult readOlder(ReplicaRuntime partition, long offset, ReadLimit limit, long end) {
         PartitionLog log = partition.log();
         long localStart = log.logStartOffset();
         RemoteOffsetRange span = log.remote();
         if (offset < span.firstOffset(localStart)) {
-            return new CommittedRead(
+            return new ReadCommittedResult(
                     new LogReadResult.OutOfRange(span.firstOffset(localStart), log.logEndOffset()), List.of());
         }
         if (offset >= span.endOffset() && offset < localStart) {
             // The log has lost records before they were uploaded.
             long next = Math.min(localStart, offset + Integer.MAX_VALUE);
             ByteBuffer filler = BatchRewriter.filler(offset, next - 1, Math.max(0, span.epochAt(offset)));
-            return new CommittedRead(new LogReadResult.Batches(List.of(filler), next, filler.remaining()), List.of());
+            return new ReadCommittedResult(
+                    new LogReadResult.Batches(List.of(filler), next, filler.remaining()), List.of());
         }
         Optional<RemoteChunkCache.Loaded> piece =
                 isScattered() ? pieces.find(positionOf(partition, offset)) : Optional.empty();
         if (piece.isPresent()) {
             pieces.leave(positionOf(partition, offset));
-            return new CommittedRead(
+            return new ReadCommittedResult(
                     slice(piece.get().batches(), offset, limit, end),
                     piece.get().aborted());
         }
@@ -185,13 +186,13 @@ public final class RemoteLogReader implements FetchBatchSource {
         if (chunk.isEmpty()) {
             // The offset has left the disk since the reader prepared it.
             partition.wakeWatchers();
-            return new CommittedRead(new LogReadResult.Batches(List.of(), offset, 0), List.of());
+            return new ReadCommittedResult(new LogReadResult.Batches(List.of(), offset, 0), List.of());
         }
         LogReadResult.Batches batches = slice(chunk.get().batches(), offset, limit, end);
         if (batches.nextOffset() == chunk.get().nextOffset() || batches.nextOffset() >= localStart) {
             chunks.consumed(chunk.get(), new PartitionOrigin(partition), Math.min(localStart, span.endOffset()));
         }
-        return new CommittedRead(batches, chunk.get().aborted());
+        return new ReadCommittedResult(batches, chunk.get().aborted());
     }
 
     /** Whole batches from the one that holds the offset, by the rules of a local read. */
@@ -215,7 +216,7 @@ public final class RemoteLogReader implements FetchBatchSource {
                 to == from ? List.of() : List.of(chunk.slice(from, to - from)), next, to - from);
     }
 
-    private static RemoteChunkCache.Position positionOf(PartitionRuntime partition, long offset) {
+    private static RemoteChunkCache.Position positionOf(ReplicaRuntime partition, long offset) {
         return new RemoteChunkCache.Position(partition.id(), partition.view().leaderEpoch(), offset);
     }
 
@@ -231,9 +232,9 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     private final class PartitionOrigin implements RemoteChunkCache.Origin {
-        private final PartitionRuntime partition;
+        private final ReplicaRuntime partition;
 
-        PartitionOrigin(PartitionRuntime partition) {
+        PartitionOrigin(ReplicaRuntime partition) {
             this.partition = partition;
         }
 
@@ -260,8 +261,8 @@ public final class RemoteLogReader implements FetchBatchSource {
         }
 
         /** Kafka's protocol has no room for the message, so the broker's log is where an operator finds it. */
-        private <T> CompletableFuture<T> logged(CompletableFuture<T> answer) {
-            return answer.whenComplete((value, failure) -> {
+        private <T> CompletableFuture<T> logged(CompletableFuture<T> response) {
+            return response.whenComplete((value, failure) -> {
                 if (failure != null) {
                     loop.execute(() -> warn(partition.name(), FutureErrors.unwrap(failure)));
                 }

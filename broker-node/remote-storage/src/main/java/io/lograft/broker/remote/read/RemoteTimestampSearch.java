@@ -7,7 +7,7 @@ import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.format.RemoteObjectIndex;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.offset.RemoteTimestampLookup;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
@@ -50,16 +50,16 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
     }
 
     @Override
-    public CompletableFuture<Optional<OffsetAndTime>> firstFrom(PartitionRuntime partition, long timestampMs) {
+    public CompletableFuture<Optional<OffsetAndTime>> firstFrom(ReplicaRuntime partition, long timestampMs) {
         return search(partition, Goal.FIRST, timestampMs);
     }
 
     @Override
-    public CompletableFuture<Optional<OffsetAndTime>> greatestFrom(PartitionRuntime partition, long timestampMs) {
+    public CompletableFuture<Optional<OffsetAndTime>> greatestFrom(ReplicaRuntime partition, long timestampMs) {
         return search(partition, Goal.GREATEST, timestampMs);
     }
 
-    private CompletableFuture<Optional<OffsetAndTime>> search(PartitionRuntime partition, Goal goal, long timestampMs) {
+    private CompletableFuture<Optional<OffsetAndTime>> search(ReplicaRuntime partition, Goal goal, long timestampMs) {
         long localStart = partition.log().logStartOffset();
         RemoteOffsetRange span = partition.log().remote();
         if (span.firstOffset(localStart) >= localStart || span.maxTimestampMs() < timestampMs) {
@@ -194,7 +194,7 @@ final class RemoteTimestampSearch implements RemoteTimestampLookup {
     }
 
     @Override
-    public long estimateMs(PartitionRuntime partition, long offset) {
+    public long estimateMs(ReplicaRuntime partition, long offset) {
         return estimates.timestampMs(partition.id(), partition.log().remote(), offset);
     }
 }

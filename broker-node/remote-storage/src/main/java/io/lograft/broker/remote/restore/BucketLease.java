@@ -177,7 +177,7 @@ public final class BucketLease {
         if (readers.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return new BucketReader(store)
+        return new RestoreBucketLister(store)
                 .directories()
                 .thenCompose(clusters -> AsyncLoops.each(clusters, 1, cluster -> leasesOf(store, cluster)))
                 .thenApply(all -> all.stream()

@@ -6,7 +6,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
@@ -90,7 +90,7 @@ public final class ClusterRestore {
                 .thenCompose(image -> sourceOf(request, image))
                 .thenCompose(source -> isRestored(image())
                         ? handleAlreadyRestored(request, source)
-                        : ClusterBackup.read(context.bucket(), source)
+                        : LoadedClusterBackup.read(context.bucket(), source)
                                 .thenCompose(backup -> restore(request, backup, access)))
                 .thenCompose(report -> request.getExecute() ? onceSaved(report) : completedFuture(report));
         lastRun = run;
@@ -99,7 +99,7 @@ public final class ClusterRestore {
 
     /** Clients start when the restore has answered. By then, the cluster's newest backup must not be one from before it. */
     private CompletableFuture<RestoreClusterResponse> onceSaved(RestoreClusterResponse report) {
-        return ClusterBackup.metadataOf(context.bucket(), image().clusterId())
+        return LoadedClusterBackup.metadataOf(context.bucket(), image().clusterId())
                 .thenCompose(newest -> newest.content()
                                 .filter(saved -> isRestored(saved.image()))
                                 .isPresent()
@@ -125,13 +125,15 @@ public final class ClusterRestore {
     /** Any broker may write this backup, because the metadata's index orders them. */
     private CompletableFuture<Void> save(ClusterImage image) {
         long wallMs = context.clock().wallMs();
-        String key = new BackupKeys.Version(BackupKeys.METADATA.prefix(image.clusterId()), image.index(), wallMs).key();
+        String key = new BackupObjectKeys.Version(
+                        BackupObjectKeys.METADATA.prefix(image.clusterId()), image.index(), wallMs)
+                .key();
         return context.bucket().store().put(key, List.of(ByteBuffer.wrap(new MetadataBackup(image, wallMs).toBytes())));
     }
 
     /** Returns the task that continues a restore whose broker has died. */
     public ClusterTask continuation() {
-        return new AbandonedRestoreTask(this, context.clock());
+        return new StalledRestoreResumeTask(this, context.clock());
     }
 
     /** Returns true while a restore runs on this broker. */
@@ -210,7 +212,7 @@ public final class ClusterRestore {
                 && request.getTakeOver()
                 && image().remote().takenOver().isEmpty();
         CompletableFuture<Optional<String>> blockedReason = takesOver
-                ? ClusterBackup.read(context.bucket(), source).thenCompose(backup -> takeOver(finderIn(backup)))
+                ? LoadedClusterBackup.read(context.bucket(), source).thenCompose(backup -> takeOver(finderIn(backup)))
                 : completedFuture(Optional.empty());
         return blockedReason.thenApply(why -> RestoreReport.ofState(source, image())
                 .setWasComplete(true)
@@ -228,7 +230,7 @@ public final class ClusterRestore {
     }
 
     /** A clock that is behind the source's must not make objects look older than they are. */
-    private RestorableLogFinder finderIn(ClusterBackup backup) {
+    private RestorableLogFinder finderIn(LoadedClusterBackup backup) {
         return new RestorableLogFinder(
                 context.bucket(),
                 backup.image(),
@@ -250,7 +252,7 @@ public final class ClusterRestore {
     }
 
     private CompletableFuture<RestoreClusterResponse> restore(
-            RestoreClusterRequest request, ClusterBackup backup, Access access) {
+            RestoreClusterRequest request, LoadedClusterBackup backup, Access access) {
         RestorableLogFinder finder = finderIn(backup);
         return finder.all().thenCompose(found -> {
             int uploadedEpoch = found.stream()
@@ -304,17 +306,17 @@ public final class ClusterRestore {
                 case Step.Decide(MetadataCommand command) ->
                     context.accepted(context.quorum().submit(command));
                 case Step.ClaimNumber(Optional<String> since) ->
-                    new RestoreSequenceAllocator(context.bucket())
+                    new RestoreNumberAllocator(context.bucket())
                             .claim(image().clusterId(), since)
                             .thenAccept(steps::claimed);
                 case Step.RestoreSchemas(SchemasBackup saved, int jumpCount) -> schemas.put(saved, jumpCount);
                 case Step.GrantAccess(List<AccessEntry> entries) -> context.accepted(access.put(entries));
                 case Step.CopyManifests(List<RestorableRemoteLog> logs) ->
-                    AsyncLoops.each(logs, BucketReader.CONCURRENCY, copies::of)
+                    AsyncLoops.each(logs, RestoreBucketLister.CONCURRENCY, copies::of)
                             .thenAccept(pointers -> steps.copied(
                                     pointers.stream().flatMap(Optional::stream).toList()));
                 case Step.RestoreOffsets(List<Offsets> all) ->
-                    AsyncLoops.each(all, BucketReader.CONCURRENCY, this::restoreOffsets)
+                    AsyncLoops.each(all, RestoreBucketLister.CONCURRENCY, this::restoreOffsets)
                             .thenAccept(refusals -> {
                                 for (int i = 0; i < all.size(); i++) {
                                     if (refusals.get(i).isPresent()) {

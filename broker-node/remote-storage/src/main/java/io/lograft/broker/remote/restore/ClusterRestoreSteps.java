@@ -81,7 +81,7 @@ final class ClusterRestoreSteps {
         DONE
     }
 
-    private final ClusterBackup backup;
+    private final LoadedClusterBackup backup;
     private final RestorePlan plan;
     private final Supplier<OriginRecord> finished;
     private final long nextProducerId;
@@ -90,12 +90,12 @@ final class ClusterRestoreSteps {
     private final List<String> notes = new ArrayList<>();
     private Phase phase = Phase.NUMBER;
 
-    /** See {@link RestoreSequenceAllocator}. It stays 0 in a cluster whose offsets and ids cannot jump. */
+    /** See {@link RestoreNumberAllocator}. It stays 0 in a cluster whose offsets and ids cannot jump. */
     private int jumpCount;
 
     /** {@code finished} gives the record that ends the restore. */
     ClusterRestoreSteps(
-            ClusterBackup backup,
+            LoadedClusterBackup backup,
             RestorePlan plan,
             Supplier<OriginRecord> finished,
             long nextProducerId,

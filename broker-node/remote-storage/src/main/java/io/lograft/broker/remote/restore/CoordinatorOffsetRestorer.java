@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.grpc.MethodDescriptor;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.queue.DeadLetterPosition;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.service.ShareGroupService;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.transport.PeerCalls;
@@ -63,8 +63,8 @@ public record CoordinatorOffsetRestorer(ShareGroupService local, PeerCalls peers
             return completedFuture(null);
         }
         return callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
-                .thenAccept(answer -> {
-                    for (CommittedOffset result : answer.getResultsList()) {
+                .thenAccept(response -> {
+                    for (CommittedOffset result : response.getResultsList()) {
                         if (result.hasFailure()) {
                             throw new RequestFailedException(ErrorCodes.read(result.getFailure()));
                         }
@@ -88,18 +88,19 @@ public record CoordinatorOffsetRestorer(ShareGroupService local, PeerCalls peers
                     new DeadLetterPosition(saved.deadLetterEpoch().getAsInt(), saved.offset());
             return accepted(local.queues().restoreRedrive(saved.group(), saved.partition(), next));
         }
-        return command(saved, new QueueAdminCommand.Describe())
+        return command(saved, new QueuePartitionAdminOperation.Describe())
                 .thenCompose(present -> present.status().isStarted()
                         ? completedFuture(present)
-                        : command(saved, new QueueAdminCommand.Reset(saved.offset())));
+                        : command(saved, new QueuePartitionAdminOperation.Reset(saved.offset())));
     }
 
-    private CompletableFuture<QueueAdminResult> command(BackedUpGroupOffset saved, QueueAdminCommand command) {
+    private CompletableFuture<QueueAdminResult> command(
+            BackedUpGroupOffset saved, QueuePartitionAdminOperation command) {
         return accepted(local.queues().command(saved.group(), saved.partition(), command));
     }
 
-    private CompletableFuture<QueueAdminResult> accepted(CompletableFuture<QueueAdminResult> answer) {
-        return answer.thenApplyAsync(
+    private CompletableFuture<QueueAdminResult> accepted(CompletableFuture<QueueAdminResult> response) {
+        return response.thenApplyAsync(
                 report -> {
                     if (report.error() != ErrorCode.NONE) {
                         throw new RequestFailedException(report.error(), report.message());

@@ -2,7 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.concurrent.DeletionGracePeriod;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.BucketLeaseKey;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
@@ -104,19 +104,19 @@ public final class FormerClusterObjectCleaner implements ClusterTask {
 
     /** Until then the source's backup may be the only one, as this cluster's may be from before the restore. */
     private CompletableFuture<Boolean> isTakeOverBackedUp(String clusterId) {
-        return ClusterBackup.metadataOf(context.bucket(), clusterId)
+        return LoadedClusterBackup.metadataOf(context.bucket(), clusterId)
                 .thenCompose(newest -> newest.content()
                         .map(MetadataBackup::image)
                         .filter(saved -> !saved.remote().takenOver().isEmpty())
-                        .map(saved -> ClusterBackup.pointOf(context.bucket(), saved)
+                        .map(saved -> LoadedClusterBackup.pointOf(context.bucket(), saved)
                                 .thenApply(point ->
                                         point.content().isPresent() || !saved.supports(Feature.RESTORE_POINTS)))
                         .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
     private CompletableFuture<List<Void>> sweepCluster(String clusterId) {
-        return deleteBelow(BackupKeys.ofCluster(clusterId))
-                .thenCompose(done -> deleteBelow(RestoreSequenceAllocator.prefix(clusterId)))
+        return deleteBelow(BackupObjectKeys.ofCluster(clusterId))
+                .thenCompose(done -> deleteBelow(RestoreNumberAllocator.prefix(clusterId)))
                 .thenCompose(done -> deleteBelow(BucketLeaseKey.prefix(clusterId)))
                 .thenCompose(done -> context.bucket().eachPartition(clusterId, this::sweepPartition));
     }

@@ -37,7 +37,7 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
     }
 
     /** Blocks, and changes nothing in the store. Throws {@link RequestFailedException} if it cannot be read. */
-    public static ManifestPointerRecovery of(ClusterImage old, BucketReader bucket) {
+    public static ManifestPointerRecovery of(ClusterImage old, RestoreBucketLister bucket) {
         if (isNeeded(old) && !RestoreFailures.await(bucket.hasKeys(old.clusterId() + "/"))) {
             throw RestoreFailures.failed(
                     "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");

@@ -27,7 +27,7 @@ final class OffsetRestorePlan {
 
     /** {@code extents} has each restored partition. */
     OffsetRestorePlan(
-            ClusterBackup backup,
+            LoadedClusterBackup backup,
             List<RestorePlan.PlannedTopic> planned,
             SortedMap<PartitionId, RemoteExtent> extents) {
         this.extents = extents;

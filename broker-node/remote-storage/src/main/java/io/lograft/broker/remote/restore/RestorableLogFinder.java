@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param saved the lost cluster's metadata backup. It may refer to much older manifests, because uploading records does
  *     not trigger a metadata backup
  */
-record RestorableLogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
+record RestorableLogFinder(RestoreBucketLister bucket, ClusterImage saved, long wallMs) {
     /**
      * The restorable log found for one partition, if any, with notes for the operator.
      *
@@ -58,7 +58,7 @@ record RestorableLogFinder(BucketReader bucket, ClusterImage saved, long wallMs)
                     .filter(pointer -> pointer.extent().hasRecords() && !seen.contains(pointer.id()))
                     .map(RemoteLogRecord::id)
                     .toList();
-            return AsyncLoops.each(unlisted, BucketReader.CONCURRENCY, id -> among(id, List.of()))
+            return AsyncLoops.each(unlisted, RestoreBucketLister.CONCURRENCY, id -> among(id, List.of()))
                     .thenApply(others ->
                             Stream.concat(listed.stream(), others.stream()).toList());
         });

@@ -3,7 +3,7 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.image.ClusterImage;
@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  */
 public record RestoreContext(
         Supplier<ClusterImage> image,
-        CommandSubmitter quorum,
-        BucketReader bucket,
+        MetadataCommandSubmitter quorum,
+        RestoreBucketLister bucket,
         EventLoop loop,
         Executor work,
         LongSupplier random) {
@@ -46,8 +46,8 @@ public record RestoreContext(
     }
 
     /** Fails with the quorum's refusal. */
-    CompletableFuture<Void> accepted(CompletableFuture<MetadataCommandReply> answer) {
-        return answer.thenAcceptAsync(
+    CompletableFuture<Void> accepted(CompletableFuture<MetadataCommandReply> response) {
+        return response.thenAcceptAsync(
                 reply -> {
                     if (!reply.isOk()) {
                         throw new RequestFailedException(reply.error(), reply.message());

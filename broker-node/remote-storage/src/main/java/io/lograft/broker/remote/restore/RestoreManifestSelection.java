@@ -48,7 +48,7 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
      * But a successor may have swept some of its objects. Then the generation before it counts, of which the latest
      * leader's manifest is the committed one. No older generation is taken, as all uploads after it would be lost.
      */
-    static CompletableFuture<RestoreManifestSelection> select(BucketReader bucket, List<Listed> keys) {
+    static CompletableFuture<RestoreManifestSelection> select(RestoreBucketLister bucket, List<Listed> keys) {
         Map<String, Long> sizes = new HashMap<>();
         keys.forEach(object -> sizes.put(object.key(), object.sizeBytes()));
         List<String> manifests = ofKind(keys, RemoteObjectKeys.MANIFEST).stream()
@@ -85,7 +85,7 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
     }
 
     private static CompletableFuture<RestorableRemoteLog> read(
-            BucketReader bucket, String key, Map<String, Long> sizes) {
+            RestoreBucketLister bucket, String key, Map<String, Long> sizes) {
         // The objects of a cluster that this one was restored from are not in the listing.
         String directory = key.substring(0, key.lastIndexOf('/') + 1);
         Function<List<RemoteObject>, List<String>> absent = objects -> objects.stream()
@@ -109,7 +109,7 @@ record RestoreManifestSelection(Optional<RestorableRemoteLog> chosen, Optional<S
     }
 
     /** The objects that an entry stands for; empty for a page that is missing or damaged. */
-    static CompletableFuture<Optional<List<RemoteObject>>> objectsOf(BucketReader bucket, RemoteObject entry) {
+    static CompletableFuture<Optional<List<RemoteObject>>> objectsOf(RestoreBucketLister bucket, RemoteObject entry) {
         return entry.isPage()
                 ? RemoteObjectDownloader.unlessLost(bucket.downloads().page(entry))
                 : completedFuture(Optional.of(List.of(entry)));

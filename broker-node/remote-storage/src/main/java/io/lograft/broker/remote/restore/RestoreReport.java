@@ -5,7 +5,7 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.validation.SchemaRules;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
@@ -35,7 +35,7 @@ final class RestoreReport {
     }
 
     static RestoreClusterResponse.Builder ofCluster(
-            ClusterBackup backup, RestorePlan plan, OffsetRestorePlan offsets, ClusterImage image) {
+            LoadedClusterBackup backup, RestorePlan plan, OffsetRestorePlan offsets, ClusterImage image) {
         Collection<AccessEntry> access = backup.image().access().values();
         RestoreClusterResponse.Builder report = ofState(backup.image().clusterId(), image)
                 .setMetadataSavedMs(backup.metadata().timeMs())
@@ -86,12 +86,12 @@ final class RestoreReport {
      * Returns a warning that schemas are missing, or empty if they are restored or nothing shows that the source
      * cluster had any.
      */
-    private static Optional<String> ofMissingSchemas(ClusterBackup backup) {
+    private static Optional<String> ofMissingSchemas(LoadedClusterBackup backup) {
         Collection<TopicImage> topics = backup.image().topics();
         boolean hadRegistry =
                 topics.stream().anyMatch(topic -> topic.internalTopic().equals(Optional.of(InternalTopic.SCHEMAS)));
         List<String> validated = topics.stream()
-                .filter(topic -> SchemaRules.of(topic.configs()).checksAnything())
+                .filter(topic -> TopicSchemaValidationRules.of(topic.configs()).checksAnything())
                 .map(TopicImage::name)
                 .toList();
         if (backup.schemas().isPresent() || (!hadRegistry && validated.isEmpty())) {

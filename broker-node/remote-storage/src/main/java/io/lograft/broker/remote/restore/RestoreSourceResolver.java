@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  *
  * @param ownUrl this broker's {@code remote.storage.url}
  */
-record RestoreSourceResolver(Optional<String> ownUrl, BucketReader bucket) {
+record RestoreSourceResolver(Optional<String> ownUrl, RestoreBucketLister bucket) {
 
     /** The id of the cluster. */
     CompletableFuture<String> find(String url, ClusterImage image) {
@@ -34,7 +34,7 @@ record RestoreSourceResolver(Optional<String> ownUrl, BucketReader bucket) {
                 .thenCompose(ids -> AsyncLoops.each(
                         ids,
                         1,
-                        id -> ClusterBackup.versions(bucket, id)
+                        id -> LoadedClusterBackup.versions(bucket, id)
                                 .thenAccept(
                                         versions -> versions.forEach(version -> backups.put(id, version.timeMs())))))
                 .thenApply(all -> theOnly(backups, named));
@@ -60,12 +60,12 @@ record RestoreSourceResolver(Optional<String> ownUrl, BucketReader bucket) {
     private Optional<String> namedIn(String url) {
         String own = trimmed(ownUrl.orElseThrow(() -> RestoreFailures.failed(
                 "this broker has no remote.storage.url; start all brokers with the URL of the backup")));
-        String asked = trimmed(url);
-        if (!asked.equals(own) && !asked.startsWith(own + "/")) {
+        String requested = trimmed(url);
+        if (!requested.equals(own) && !requested.startsWith(own + "/")) {
             throw RestoreFailures.failed("the URL must be this cluster's remote.storage.url, " + own
                     + ", because the records stay where they are; start all brokers with the URL of the backup");
         }
-        return asked.equals(own) ? Optional.empty() : Optional.of(asked.substring(own.length() + 1));
+        return requested.equals(own) ? Optional.empty() : Optional.of(requested.substring(own.length() + 1));
     }
 
     private static String trimmed(String url) {

@@ -2,7 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.remote.legacy.RestoreOutputLossAnalyzer;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
@@ -63,7 +63,7 @@ public record TopicRestore(RestoreContext context) {
     }
 
     /** Ends a deleted topic's delay. {@code guarded} leads to the quorum, unless deletions are turned off. */
-    public CompletableFuture<Void> purge(String name, Optional<TopicId> id, CommandSubmitter guarded) {
+    public CompletableFuture<Void> purge(String name, Optional<TopicId> id, MetadataCommandSubmitter guarded) {
         return context.currentImage().thenCompose(image -> {
             TopicId chosen = choose(image, name, id);
             // The quorum purges only a topic that has a date.

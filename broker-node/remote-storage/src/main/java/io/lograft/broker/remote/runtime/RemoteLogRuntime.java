@@ -1,10 +1,10 @@
 package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.log.retention.LeaderLogSnapshot;
-import io.lograft.broker.remote.RemoteLog;
+import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
+import io.lograft.broker.remote.RemoteLogStateMachine;
 import io.lograft.broker.remote.format.BackedUpRetentionSettings;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteManifestCodec;
@@ -13,8 +13,8 @@ import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.FailureTrackingObjectStore;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReplicaRemoteStorage;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.statemachine.StateMachineDriver;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.command.MetadataCommand;
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs tiered storage for one partition that this broker leads. It passes snapshots of the local log to the
- * {@link RemoteLog} state machine, and performs the operations, such as uploads, that the state machine requests. Owned
- * by: the remote storage loop.
+ * {@link RemoteLogStateMachine} state machine, and performs the operations, such as uploads, that the state machine
+ * requests. Owned by: the remote storage loop.
  */
 final class RemoteLogRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteLogRuntime.class);
@@ -40,7 +40,7 @@ final class RemoteLogRuntime {
 
     private final TieredLeaderPartition partition;
     private final RemoteStorageContext context;
-    private final RemoteLog core;
+    private final RemoteLogStateMachine core;
     private final RemoteUploadQueue uploads;
     private final RemoteStorageLeaderCatchUp catchUp;
     private final StateMachineDriver<RemoteLogEvent, RemoteLogEffect> driver;
@@ -55,7 +55,7 @@ final class RemoteLogRuntime {
 
     RemoteLogRuntime(
             TieredLeaderPartition partition,
-            RemoteLog core,
+            RemoteLogStateMachine core,
             RemoteUploadQueue uploads,
             StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> interceptor) {
         this.partition = partition;
@@ -93,7 +93,7 @@ final class RemoteLogRuntime {
     }
 
     void tick() {
-        Optional<ReplicaRemoteStorage> replica = partition.replica().map(PartitionRuntime::remote);
+        Optional<ReplicaRemoteStorage> replica = partition.replica().map(ReplicaRuntime::remote);
         if (isStopped || isSnapshotPending || replica.isEmpty()) {
             return;
         }
@@ -113,7 +113,7 @@ final class RemoteLogRuntime {
         });
     }
 
-    private void tickCore(LeaderLogSnapshot log) {
+    private void tickCore(LogSnapshotForUpload log) {
         ClusterImage image = context.image().get();
         if (!partition.isLedIn(image)) {
             return;

@@ -2,10 +2,10 @@ package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.remote.RemoteLog;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.RemoteLogStateMachine;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.metadata.image.ClusterImage;
@@ -116,7 +116,7 @@ public final class RemoteLogScheduler {
             if (partition.isLedBy(context.self().get().id()) && !led.containsKey(id)) {
                 RemoteObjectKeys keys = new RemoteObjectKeys(
                         RemoteObjectKeys.ofPartition(image.clusterId(), id), partition.leaderEpoch());
-                RemoteLog core = new RemoteLog(
+                RemoteLogStateMachine core = new RemoteLogStateMachine(
                         image.remote().log(id),
                         keys,
                         limits,

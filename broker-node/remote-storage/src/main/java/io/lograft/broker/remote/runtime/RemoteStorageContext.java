@@ -4,8 +4,8 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ObjectStoreException;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 public record RemoteStorageContext(
         Supplier<BrokerRef> self,
         Supplier<ClusterImage> image,
-        CommandSubmitter quorum,
-        PartitionRegistry partitions,
+        MetadataCommandSubmitter quorum,
+        LocalReplicaRegistry partitions,
         AsyncObjectStore store,
         EventLoop loop,
         Executor logReaders,
@@ -58,8 +58,8 @@ public record RemoteStorageContext(
      * Handles a future's result on the loop. The failure is null after a success; any failure other than the store's is
      * a bug.
      */
-    <T> void when(CompletableFuture<T> answer, BiConsumer<T, ObjectStoreException> step) {
-        answer.whenComplete((value, failure) -> loop.execute(() -> {
+    <T> void when(CompletableFuture<T> response, BiConsumer<T, ObjectStoreException> step) {
+        response.whenComplete((value, failure) -> loop.execute(() -> {
             Throwable cause = FutureErrors.unwrap(failure);
             if (cause != null && !(cause instanceof ObjectStoreException)) {
                 throw new IllegalStateException("a step in remote storage has failed unexpectedly", cause);

@@ -6,7 +6,7 @@ import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.remote.format.RemoteObjectBuilder;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.FutureErrors;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -60,10 +60,10 @@ public final class RemoteUploadQueue {
                     .thenComposeAsync(producers -> read(request, producers), context.logReaders())
                     .thenComposeAsync(this::throttled, context.loop())
                     .thenCompose(this::put);
-            context.when(uploaded, (answer, failure) -> {
+            context.when(uploaded, (response, failure) -> {
                 runningCount--;
                 if (failure == null) {
-                    request.result().complete(answer);
+                    request.result().complete(response);
                 } else {
                     request.result().completeExceptionally(failure);
                 }
@@ -93,14 +93,14 @@ public final class RemoteUploadQueue {
     private CompletableFuture<RemoteObjectBuilder.Finished> read(
             Request request, List<ProducerStates.Entry> producers) {
         RemoteLogEffect.Upload upload = request.upload();
-        PartitionRuntime replica = request.partition().replica().orElse(null);
+        ReplicaRuntime replica = request.partition().replica().orElse(null);
         if (replica == null) {
             return RemoteStorageContext.failure("the replica is no longer here");
         }
         RemoteObjectBuilder draft = new RemoteObjectBuilder(
                 upload.fromOffset(), producers, context.loop().clock().wallMs());
         try {
-            UploadBatchReader.fill(
+            RemoteUploadBatchReader.fill(
                     draft, replica.log(), upload.endOffset(), settings.limits().objectBytes());
         } catch (IOException failed) {
             if (!replica.isStopped()) {

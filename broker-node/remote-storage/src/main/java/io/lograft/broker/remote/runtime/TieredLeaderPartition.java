@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 record TieredLeaderPartition(RemoteStorageContext context, PartitionId id, String name, int leaderEpoch) {
     /** Looked up each time, because a replica that moves to another directory gets another runtime. */
-    Optional<PartitionRuntime> replica() {
+    Optional<ReplicaRuntime> replica() {
         return context.partitions().findHosted(id);
     }
 

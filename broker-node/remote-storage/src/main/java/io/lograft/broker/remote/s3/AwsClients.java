@@ -73,8 +73,8 @@ final class AwsClients {
         }
         // Otherwise a variable AWS_ENDPOINT_URL that was meant for another program would divert the records.
         S3EndpointProvider amazon = S3EndpointProvider.defaultProvider();
-        return builder.endpointProvider(asked ->
-                        amazon.resolveEndpoint(asked.toBuilder().endpoint(null).build()))
+        return builder.endpointProvider(requested -> amazon.resolveEndpoint(
+                        requested.toBuilder().endpoint(null).build()))
                 .build();
     }
 

@@ -62,7 +62,7 @@ final class S3Failures {
                     + bucket.names().of("region") + " is " + bucket.region();
         }
         String source = bucket.names().of("credentials") + "=" + bucket.credentials();
-        String answer = details.errorCode() + ": " + Objects.requireNonNullElse(details.errorMessage(), "no details");
+        String response = details.errorCode() + ": " + Objects.requireNonNullElse(details.errorMessage(), "no details");
         return switch (details.errorCode()) {
             case null ->
                 "HTTP status " + refusal.statusCode()
@@ -74,7 +74,7 @@ final class S3Failures {
             case "SignatureDoesNotMatch" -> "the secret key from " + source + " is wrong";
             case "ExpiredToken", "InvalidToken" -> "the session token from " + source + " has expired or is wrong";
             case "AccessDenied" ->
-                "the key from " + source + " needs the permission " + permission + " (" + answer + ")";
+                "the key from " + source + " needs the permission " + permission + " (" + response + ")";
             case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
                 "the store wants the bucket in the host name; set "
                         + bucket.names().of("addressing") + "=virtual";
@@ -83,8 +83,8 @@ final class S3Failures {
                     "IllegalLocationConstraintException",
                     "InvalidRegion",
                     "PermanentRedirect" ->
-                "check " + bucket.names().of("region") + ", which is " + bucket.region() + " (" + answer + ")";
-            default -> "HTTP status " + refusal.statusCode() + ", " + answer;
+                "check " + bucket.names().of("region") + ", which is " + bucket.region() + " (" + response + ")";
+            default -> "HTTP status " + refusal.statusCode() + ", " + response;
         };
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.store;
 
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import io.lograft.metadata.setting.Setting;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -48,15 +48,15 @@ public record S3ConnectionSettings(
 
     /** Why the store at this URL cannot be opened, in one line. It repeats no value, as a wrong one may be a secret. */
     public Optional<String> faultWith(String url) {
-        return fault(names.url(), RemoteSettingTable.REMOTE_URL, Optional.of(url))
-                .or(() -> fault(names.of("endpoint"), RemoteSettingTable.REMOTE_ENDPOINT, endpoint))
+        return fault(names.url(), RemoteStorageSettingTable.REMOTE_URL, Optional.of(url))
+                .or(() -> fault(names.of("endpoint"), RemoteStorageSettingTable.REMOTE_ENDPOINT, endpoint))
                 .or(() -> endpoint.filter(S3ConnectionSettings::hasNoHost)
                         .map(wrong -> names.of("endpoint") + " has no valid host"))
-                .or(() -> fault(names.of("proxy"), RemoteSettingTable.REMOTE_PROXY, proxy))
+                .or(() -> fault(names.of("proxy"), RemoteStorageSettingTable.REMOTE_PROXY, proxy))
                 .or(() -> proxy.filter(S3ConnectionSettings::hasNoHost)
                         .map(wrong -> names.of("proxy") + " has no valid host"))
-                .or(() -> fault(names.of("region"), RemoteSettingTable.REMOTE_REGION, region))
-                .or(() -> fault(names.of("credentials"), RemoteSettingTable.REMOTE_CREDENTIALS, credentials))
+                .or(() -> fault(names.of("region"), RemoteStorageSettingTable.REMOTE_REGION, region))
+                .or(() -> fault(names.of("credentials"), RemoteStorageSettingTable.REMOTE_CREDENTIALS, credentials))
                 .or(() -> url.startsWith(SCHEME) ? missingFor(url) : Optional.empty());
     }
 
@@ -79,8 +79,8 @@ public record S3ConnectionSettings(
 
     private Optional<String> missingFor(String url) {
         if (credentials.isEmpty()) {
-            return Optional.of(
-                    url + " needs " + names.of("credentials") + ": " + RemoteSettingTable.REMOTE_CREDENTIALS.allowed());
+            return Optional.of(url + " needs " + names.of("credentials") + ": "
+                    + RemoteStorageSettingTable.REMOTE_CREDENTIALS.allowed());
         }
         if (endpoint.isEmpty() && region.isEmpty()) {
             return Optional.of(url + " needs " + names.of("region") + " for Amazon S3, or " + names.of("endpoint")

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
-import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 
 /** What is backed up while a cluster runs below metadata version 7, and what that costs. */
 final class BackupsTest {
-    private static final String METADATA = BackupKeys.METADATA.prefix("cluster");
-    private static final String GROUPS = BackupKeys.GROUPS.prefix("cluster");
+    private static final String METADATA = BackupObjectKeys.METADATA.prefix("cluster");
+    private static final String GROUPS = BackupObjectKeys.GROUPS.prefix("cluster");
 
     private final TieredBroker broker = RestoreRig.tiered();
-    private final List<ShardOffsets> shards = new ArrayList<>();
+    private final List<GroupOffsetsForBackup> shards = new ArrayList<>();
     private final ClusterBackupRuntime backups = RestoreRig.backUpAtVersion6(
             broker, () -> shards, partitions -> CompletableFuture.completedFuture(Map.of()));
 
@@ -32,12 +32,12 @@ final class BackupsTest {
             saved.add(new BackedUpGroupOffset("größe", ORDERS, offset, "text"));
         }
         shards.clear();
-        shards.add(new ShardOffsets(BackupKeys.GROUPS, 7, leaderEpoch, saved));
+        shards.add(new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 7, leaderEpoch, saved));
         broker.pass(5_000);
     }
 
-    private ClusterBackup newest() {
-        return ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+    private LoadedClusterBackup newest() {
+        return LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
     }
 
     @Test

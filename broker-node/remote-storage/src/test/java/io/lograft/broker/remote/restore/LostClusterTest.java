@@ -13,13 +13,13 @@ import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
-import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
-import io.lograft.broker.remote.legacy.OffsetsBackup;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
@@ -76,15 +76,18 @@ final class LostClusterTest {
         RestoreRig.backUp(
                 original,
                 List.of(
-                        new ShardOffsets(
-                                BackupKeys.GROUPS,
+                        new GroupOffsetsForBackup(
+                                BackupObjectKeys.GROUPS,
                                 0,
                                 0,
                                 List.of(
                                         new BackedUpGroupOffset("billing", ORDERS, 70, ""),
                                         new BackedUpGroupOffset("ahead", ORDERS, 900, ""))),
-                        new ShardOffsets(
-                                BackupKeys.QUEUES, 0, 0, List.of(new BackedUpGroupOffset("jobs", ORDERS, 80, "")))));
+                        new GroupOffsetsForBackup(
+                                BackupObjectKeys.QUEUES,
+                                0,
+                                0,
+                                List.of(new BackedUpGroupOffset("jobs", ORDERS, 80, "")))));
         backUpSchemas(original);
         original.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("mallory")), List.of()));
         original.submit(new MetadataCommand.AlterSettings(
@@ -234,7 +237,7 @@ final class LostClusterTest {
     @Test
     void aBrokerWithAnOldCopyOfTheRegistrySavesNothingUntilItHasCaughtUp() {
         AtomicReference<SchemasBackup> copy = new AtomicReference<>(new SchemasBackup(1, ByteBuffer.allocate(1)));
-        List<String> saved = keys(original, BackupKeys.SCHEMAS.prefix("cluster"), "");
+        List<String> saved = keys(original, BackupObjectKeys.SCHEMAS.prefix("cluster"), "");
         SchemaBackupWriter<SchemasBackup> successor = new SchemaBackupWriter<>(
                 RestoreRig.backupContext(original),
                 () -> Optional.of(copy.get()),
@@ -244,20 +247,22 @@ final class LostClusterTest {
                 state -> state);
         successor.start();
         original.pass(10_000);
-        assertThat(keys(original, BackupKeys.SCHEMAS.prefix("cluster"), "")).isEqualTo(saved);
+        assertThat(keys(original, BackupObjectKeys.SCHEMAS.prefix("cluster"), ""))
+                .isEqualTo(saved);
         assertThat(successor.overdueMs()).isGreaterThan(5_000);
 
         copy.set(SCHEMAS);
         original.pass(5_000);
 
-        assertThat(keys(original, BackupKeys.SCHEMAS.prefix("cluster"), "")).hasSize(saved.size() + 1);
+        assertThat(keys(original, BackupObjectKeys.SCHEMAS.prefix("cluster"), ""))
+                .hasSize(saved.size() + 1);
         assertThat(successor.overdueMs()).isZero();
     }
 
     @Test
     void thePlanSaysSoIfARegistryHasNoBackup() {
         backUpAClusterWithOnlySchemas();
-        lose(key -> key.startsWith(BackupKeys.SCHEMAS.prefix("cluster")));
+        lose(key -> key.startsWith(BackupObjectKeys.SCHEMAS.prefix("cluster")));
 
         assertThat(run(from(URL).setExecute(false)).getNotesList())
                 .singleElement()
@@ -270,7 +275,7 @@ final class LostClusterTest {
         original.alter("value.schema.validation=id");
         original.pass(3_000);
         second.store.objects.putAll(original.store.objects);
-        lose(key -> key.startsWith(BackupKeys.SCHEMAS.prefix("cluster")));
+        lose(key -> key.startsWith(BackupObjectKeys.SCHEMAS.prefix("cluster")));
 
         assertThat(run(from(URL)).getNotesList())
                 .anyMatch(note -> note.contains("validate") && note.endsWith(": orders"));
@@ -329,8 +334,8 @@ final class LostClusterTest {
     void aRestoredClusterHasItsSourcesPointAndSchemasUntilItHasSavedItsOwn() {
         run(from(URL));
 
-        ClusterBackup backup =
-                ClusterBackup.read(RestoreRig.bucket(second), "second").join();
+        LoadedClusterBackup backup =
+                LoadedClusterBackup.read(RestoreRig.bucket(second), "second").join();
 
         assertThat(backup.point().content().orElseThrow().queues())
                 .extracting(BackedUpGroupOffset::offset)
@@ -341,14 +346,15 @@ final class LostClusterTest {
 
     @Test
     void aRestoreSucceedsOnlyOnceTheBucketHasItsResult() {
-        second.store.refuses = call -> call.startsWith("put " + BackupKeys.ofCluster("second"));
+        second.store.refuses = call -> call.startsWith("put " + BackupObjectKeys.ofCluster("second"));
         assertThatThrownBy(() -> run(from(URL))).hasMessageStartingWith("the cluster is restored, but has no backup");
         second.store.refuses = call -> false;
 
         assertThat(run(from(URL)).getWasComplete()).isTrue();
 
-        ClusterImage saved =
-                ClusterBackup.read(RestoreRig.bucket(second), "second").join().image();
+        ClusterImage saved = LoadedClusterBackup.read(RestoreRig.bucket(second), "second")
+                .join()
+                .image();
         assertThat(saved.topic("orders")).isPresent();
     }
 
@@ -397,7 +403,7 @@ final class LostClusterTest {
     void afterATakeOverTheOriginalsObjectsGoAsTheyExpire() {
         run(from(URL));
         assertThat(run(from(URL).setTakeOver(true)).getIsTakenOver()).isTrue();
-        lose(key -> key.startsWith(BackupKeys.ofCluster("second")));
+        lose(key -> key.startsWith(BackupObjectKeys.ofCluster("second")));
         second.deleteRecords(100);
         startTakeOverCleanup(10_000);
         List<String> before = keys(second, "cluster/", "");
@@ -431,7 +437,7 @@ final class LostClusterTest {
 
         assertThat(keys(second, "cluster/", "")).isEqualTo(before);
         second.pass(10_000);
-        assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
+        assertThat(keys(second, BackupObjectKeys.ofCluster("cluster"), "")).isEmpty();
     }
 
     @Test
@@ -439,8 +445,8 @@ final class LostClusterTest {
         RestoreRig.backUp(second, List.of());
         second.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("early")), List.of()));
         second.pass(3_000);
-        assertThat(keys(second, BackupKeys.ofCluster("second"), "")).isNotEmpty();
-        second.store.refuses = call -> call.startsWith("put " + BackupKeys.ofCluster("second"));
+        assertThat(keys(second, BackupObjectKeys.ofCluster("second"), "")).isNotEmpty();
+        second.store.refuses = call -> call.startsWith("put " + BackupObjectKeys.ofCluster("second"));
         assertThatThrownBy(() -> run(from(URL).setTakeOver(true))).hasMessageContaining("has no backup of its own");
         List<String> before = keys(second, "cluster/", "");
 
@@ -491,7 +497,7 @@ final class LostClusterTest {
         upload(second, 10);
 
         assertThat(report.getNotesList()).singleElement().asString().contains("orders-0 has no manifest", "to 149");
-        assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
+        assertThat(keys(second, BackupObjectKeys.ofCluster("cluster"), "")).isEmpty();
         assertThat(second.readFrom(30)).hasSize(130).containsAll(range(30, 150));
     }
 
@@ -610,13 +616,14 @@ final class LostClusterTest {
 
     @Test
     void anOffsetDoesNotPassRecordsThatWereWrittenAfterItsBackup() {
-        lose(key -> key.startsWith(BackupKeys.POINTS.prefix("cluster")));
-        OffsetsBackup legacy = new OffsetsBackup(
+        lose(key -> key.startsWith(BackupObjectKeys.POINTS.prefix("cluster")));
+        LegacyOffsetBackup legacy = new LegacyOffsetBackup(
                 List.of(new BackedUpGroupOffset("ahead", ORDERS, 900, "")),
                 Optional.of(List.of()),
                 new TreeMap<>(Map.of(ORDERS, 0)));
         second.store.objects.put(
-                new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 0, TieredBroker.BEGIN_MS).key(),
+                new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 0, TieredBroker.BEGIN_MS)
+                        .key(),
                 legacy.encode());
         upload(original, 20);
         keys(original, "cluster/" + ORDERS.topic(), "")
@@ -746,7 +753,7 @@ final class LostClusterTest {
                 record -> record.key().startsWith("topic/") || record.key().startsWith("remote/"));
         ClusterImage earlier = ClusterImage.empty().apply(1, records);
         second.store.objects.put(
-                keys(second, BackupKeys.METADATA.prefix("cluster"), "").getLast(),
+                keys(second, BackupObjectKeys.METADATA.prefix("cluster"), "").getLast(),
                 new MetadataBackup(earlier, 0).toBytes());
 
         assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("the backup lacks topic orders");
@@ -783,7 +790,7 @@ final class LostClusterTest {
 
     @Test
     void oneOfSeveralClustersIsChosenByItsId() {
-        keys(second, BackupKeys.ofCluster("cluster"), "")
+        keys(second, BackupObjectKeys.ofCluster("cluster"), "")
                 .forEach(key -> second.store.objects.put(
                         "third" + key.substring("cluster".length()), second.store.objects.get(key)));
         assertThatThrownBy(() -> run(from(URL)))

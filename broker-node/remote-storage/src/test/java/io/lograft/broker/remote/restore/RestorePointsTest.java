@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.RestorePointQueryHandler;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.RestorePointWriter.PointOutcome;
-import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.inspect.BucketVerifier;
 import io.lograft.broker.remote.inspect.BucketVerifierMetadataView;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 /** The real writer, leader and uploader, with the default intervals. The test stands in for the coordinators. */
 final class RestorePointsTest {
     private static final long MINUTE_MS = 60_000;
-    private static final String POINTS = BackupKeys.POINTS.prefix("cluster");
+    private static final String POINTS = BackupObjectKeys.POINTS.prefix("cluster");
 
     private final TieredBroker broker = new TieredBroker(Long.MAX_VALUE, 1 << 20, "remote.storage.enable=true");
     private final Map<String, Long> committed = new TreeMap<>();
@@ -89,13 +89,13 @@ final class RestorePointsTest {
         broker.pass(5_000);
     }
 
-    private CompletableFuture<List<ShardOffsets>> shards() {
+    private CompletableFuture<List<GroupOffsetsForBackup>> shards() {
         List<BackedUpGroupOffset> groups = committed.entrySet().stream()
                 .map(group -> new BackedUpGroupOffset(group.getKey(), ORDERS, group.getValue(), ""))
                 .toList();
         return completedFuture(List.of(
-                new ShardOffsets(BackupKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
-                new ShardOffsets(BackupKeys.QUEUES, 0, 0, queue.get())));
+                new GroupOffsetsForBackup(BackupObjectKeys.GROUPS, 0, coordinatorEpoch, groups, Map.of(), pending),
+                new GroupOffsetsForBackup(BackupObjectKeys.QUEUES, 0, 0, queue.get())));
     }
 
     private void work(int count) {
@@ -103,8 +103,8 @@ final class RestorePointsTest {
         committed.put("stage", broker.log().logEndOffset());
     }
 
-    private ClusterBackup backup() {
-        return ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+    private LoadedClusterBackup backup() {
+        return LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
     }
 
     private RestorePoint newest() {
@@ -136,7 +136,7 @@ final class RestorePointsTest {
 
         assertThat(broker.objects()).hasSize(4);
         assertThat(RestoreRig.keys(broker, POINTS, "")).hasSize(3);
-        assertThat(RestoreRig.keys(broker, BackupKeys.GROUPS.prefix("cluster"), ""))
+        assertThat(RestoreRig.keys(broker, BackupObjectKeys.GROUPS.prefix("cluster"), ""))
                 .isEmpty();
     }
 

@@ -6,14 +6,14 @@ import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
-import io.lograft.broker.remote.backup.BackupPart;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
+import io.lograft.broker.remote.backup.ClusterStateBackupStep;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.backup.MetadataBackupWriter;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
-import io.lograft.broker.remote.backup.ShardOffsets;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
@@ -54,8 +54,8 @@ final class RestoreRig {
                 .toList();
     }
 
-    static BucketReader bucket(TieredBroker broker) {
-        return new BucketReader(calls(broker));
+    static RestoreBucketLister bucket(TieredBroker broker) {
+        return new RestoreBucketLister(calls(broker));
     }
 
     private static AsyncObjectStore calls(TieredBroker broker) {
@@ -68,7 +68,7 @@ final class RestoreRig {
                 command -> broker.dropsCommand.test(command)
                         ? CompletableFuture.failedFuture(RestoreFailures.failed("the broker has died"))
                         : CompletableFuture.completedFuture(broker.submit(command)),
-                BucketReader.retrying(calls(broker), RestoreContext.pauses(broker.loop(), Runnable::run)),
+                RestoreBucketLister.retrying(calls(broker), RestoreContext.pauses(broker.loop(), Runnable::run)),
                 broker.loop(),
                 Runnable::run,
                 new Random(broker.nowMs())::nextLong);
@@ -89,31 +89,32 @@ final class RestoreRig {
     }
 
     /** Saves the metadata as they change, and one restore point with these offsets. */
-    static void backUp(TieredBroker broker, List<ShardOffsets> shards) {
+    static void backUp(TieredBroker broker, List<GroupOffsetsForBackup> shards) {
         new MetadataBackupWriter(backupContext(broker)).start();
-        Function<BackupKeys, List<BackedUpGroupOffset>> ofKind = kind -> shards.stream()
+        Function<BackupObjectKeys, List<BackedUpGroupOffset>> ofKind = kind -> shards.stream()
                 .filter(shard -> shard.kind() == kind)
                 .flatMap(shard -> shard.offsets().stream())
                 .toList();
         save(
                 broker,
-                new RestorePoint(ofKind.apply(BackupKeys.GROUPS), ofKind.apply(BackupKeys.QUEUES), new TreeMap<>()));
+                new RestorePoint(
+                        ofKind.apply(BackupObjectKeys.GROUPS), ofKind.apply(BackupObjectKeys.QUEUES), new TreeMap<>()));
     }
 
     static void save(TieredBroker broker, RestorePoint point) {
-        String directory = BackupKeys.POINTS.prefix(broker.image().clusterId());
+        String directory = BackupObjectKeys.POINTS.prefix(broker.image().clusterId());
         broker.store.objects.put(
-                new BackupKeys.Version(directory, broker.image().index(), broker.wallMs()).key(), point.encode());
+                new BackupObjectKeys.Version(directory, broker.image().index(), broker.wallMs()).key(), point.encode());
     }
 
     /** Of a registry without schemas. */
-    static BackupPart schemas(BackupContext context, Supplier<CompletableFuture<?>> catchUp) {
+    static ClusterStateBackupStep schemas(BackupContext context, Supplier<CompletableFuture<?>> catchUp) {
         return new SchemaBackupWriter<SchemasBackup>(context, Optional::empty, catchUp, state -> state);
     }
 
     /** Saves the shards each second, as a cluster does that has not raised its metadata version. */
     static ClusterBackupRuntime backUpAtVersion6(
-            TieredBroker broker, Supplier<List<ShardOffsets>> shards, LegacyOffsetBackupScheduler.Ends ends) {
+            TieredBroker broker, Supplier<List<GroupOffsetsForBackup>> shards, LegacyOffsetBackupScheduler.Ends ends) {
         Supplier<ClusterImage> older = () -> ClusterImage.empty()
                 .apply(
                         broker.image().index(),

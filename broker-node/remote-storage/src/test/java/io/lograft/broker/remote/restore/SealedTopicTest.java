@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.service.TopicDeletionGuard;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.command.BrokerRef;
@@ -135,8 +135,8 @@ final class SealedTopicTest {
     @Test
     void aPurgeFreesTheDisksWithoutTheStoreUnlessDeletionsAreTurnedOff() {
         deleteWhileTheStoreIsDown();
-        CommandSubmitter quorum = command -> CompletableFuture.completedFuture(broker.submit(command));
-        CommandSubmitter forbidding = new TopicDeletionGuard(quorum, broker::image, new BrokerId(1), false);
+        MetadataCommandSubmitter quorum = command -> CompletableFuture.completedFuture(broker.submit(command));
+        MetadataCommandSubmitter forbidding = new TopicDeletionGuard(quorum, broker::image, new BrokerId(1), false);
         assertThatThrownBy(() -> RestoreRig.outcome(broker, restore.purge("orders", Optional.empty(), forbidding)))
                 .hasMessageContaining("delete.topic.enable=false");
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.backup.ShardOffsets;
+import io.lograft.broker.remote.backup.GroupOffsetsForBackup;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.legacy.OffsetsBackup;
+import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicDefaults;
@@ -40,9 +40,9 @@ final class StageRestoreTest {
     private final TieredBroker broker =
             new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=600000");
 
-    private BackupKeys kind = BackupKeys.GROUPS;
+    private BackupObjectKeys kind = BackupObjectKeys.GROUPS;
     private Set<TopicId> outputs = Set.of(ORDERS.topic());
-    private final List<ShardOffsets> otherShards = new ArrayList<>();
+    private final List<GroupOffsetsForBackup> otherShards = new ArrayList<>();
     private int coordinatorEpoch;
     private long doneCount;
     private long lostCount;
@@ -59,10 +59,10 @@ final class StageRestoreTest {
         broker.pass(3_000);
     }
 
-    private ShardOffsets shard() {
+    private GroupOffsetsForBackup shard() {
         List<BackedUpGroupOffset> offsets =
                 doneCount == 0 ? List.of() : List.of(new BackedUpGroupOffset("stage", INPUT, doneCount, ""));
-        return new ShardOffsets(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs), Set.of());
+        return new GroupOffsetsForBackup(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs), Set.of());
     }
 
     /** Only the first results are uploaded at once. */
@@ -81,8 +81,8 @@ final class StageRestoreTest {
     }
 
     private OffsetRestorePlan plan(RemoteExtent input, RemoteExtent output) {
-        ClusterBackup backup =
-                ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+        LoadedClusterBackup backup =
+                LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
         RestorePlan topics = new RestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS, Map.of());
         SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
         extents.put(INPUT, input);
@@ -152,8 +152,8 @@ final class StageRestoreTest {
             work(1);
         }
 
-        ClusterBackup backup =
-                ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+        LoadedClusterBackup backup =
+                LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
         assertThat(backup.groups().stages().getFirst().checkpoints()).hasSizeBetween(10, 33);
         assertThat(restoredOffset(2)).isEqualTo(2);
         assertThat(restoredOffset(100)).isBetween(95L, 100L);
@@ -179,11 +179,12 @@ final class StageRestoreTest {
 
     @Test
     void theGroupWithAQueuesRedrivePositionIsNotNamed() {
-        kind = BackupKeys.QUEUES;
+        kind = BackupObjectKeys.QUEUES;
         work(2);
         broker.store.objects.put(
-                new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
-                new OffsetsBackup(List.of(new BackedUpGroupOffset("stage.redrive", ORDERS, 2, "")), Optional.empty())
+                new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
+                new LegacyOffsetBackup(
+                                List.of(new BackedUpGroupOffset("stage.redrive", ORDERS, 2, "")), Optional.empty())
                         .encode());
 
         assertThat(plan(2).groups()).containsKey("stage.redrive");
@@ -193,13 +194,13 @@ final class StageRestoreTest {
     /** The group's backup may be newer than the queue's, which then lacks the records that the redrive has opened. */
     @Test
     void theCopyOfARedrivePositionIsNotAheadOfTheQueue() {
-        kind = BackupKeys.QUEUES;
+        kind = BackupObjectKeys.QUEUES;
         work(2);
         BackedUpGroupOffset copy =
                 new BackedUpGroupOffset("stage.redrive", ORDERS, 2, RedriveEvent.GroupOffset.COPY_TEXT);
         broker.store.objects.put(
-                new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
-                new OffsetsBackup(List.of(copy), Optional.empty()).encode());
+                new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
+                new LegacyOffsetBackup(List.of(copy), Optional.empty()).encode());
 
         assertThat(plan(2).groups().get("stage.redrive")).containsExactly(copy.upTo(0));
     }
@@ -214,7 +215,7 @@ final class StageRestoreTest {
 
     @Test
     void aQueueGoesBackToItsUploadedDeadLettersAndReadsAddedPartitionsWhole() {
-        kind = BackupKeys.QUEUES;
+        kind = BackupObjectKeys.QUEUES;
         work(2);
         work(2);
 
@@ -225,12 +226,12 @@ final class StageRestoreTest {
 
     @Test
     void eachPartitionOfAQueueGoesBackByItsOwnBackupAndRedrivesBeginAgain() {
-        kind = BackupKeys.QUEUES;
+        kind = BackupObjectKeys.QUEUES;
         work(2);
         BackedUpGroupOffset added = new BackedUpGroupOffset("stage", ADDED, 1, "");
         BackedUpGroupOffset redriven = new BackedUpGroupOffset("stage", ORDERS, 1, "redriven:0");
-        otherShards.add(new ShardOffsets(kind, 1, 0, List.of(added), Map.of("stage", outputs), Set.of()));
-        otherShards.add(new ShardOffsets(kind, 2, 0, List.of(redriven), Map.of("stage", outputs), Set.of()));
+        otherShards.add(new GroupOffsetsForBackup(kind, 1, 0, List.of(added), Map.of("stage", outputs), Set.of()));
+        otherShards.add(new GroupOffsetsForBackup(kind, 2, 0, List.of(redriven), Map.of("stage", outputs), Set.of()));
         broker.pass(3_000);
         work(2);
 
@@ -258,7 +259,7 @@ final class StageRestoreTest {
 
     @Test
     void theRestoreOfItsDeadLettersNamesAQueueOnceWithEachPartitionByItsOwnBackup() {
-        kind = BackupKeys.QUEUES;
+        kind = BackupObjectKeys.QUEUES;
         work(2);
         addShardWithOtherPartition(Map.of("stage", outputs));
         work(2);
@@ -273,7 +274,7 @@ final class StageRestoreTest {
 
     @Test
     void aQueueIsNamedWithoutOffsetsIfThoseOfOnePartitionAreNotKnown() {
-        kind = BackupKeys.QUEUES;
+        kind = BackupObjectKeys.QUEUES;
         work(2);
         addShardWithOtherPartition(Map.of());
         broker.deleteTopic();
@@ -284,7 +285,7 @@ final class StageRestoreTest {
     }
 
     private void addShardWithOtherPartition(Map<String, Set<TopicId>> itsOutputs) {
-        otherShards.add(new ShardOffsets(
+        otherShards.add(new GroupOffsetsForBackup(
                 kind, 1, 0, List.of(new BackedUpGroupOffset("stage", ADDED, 1, "")), itsOutputs, Set.of()));
         broker.pass(3_000);
     }
@@ -398,7 +399,7 @@ final class StageRestoreTest {
         work(2);
         broker.deleteTopic();
         List<String> listed = groupBackups();
-        String newer = new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 1, 1).key();
+        String newer = new BackupObjectKeys.Version(BackupObjectKeys.GROUPS.prefix("cluster") + "0/", 1, 1).key();
         broker.store.refuses = call -> {
             if (call.equals("get " + listed.getLast())) {
                 broker.store.objects.put(newer, broker.store.objects.get(listed.getLast()));
@@ -416,7 +417,7 @@ final class StageRestoreTest {
     }
 
     private List<String> groupBackups() {
-        return RestoreRig.keys(broker, BackupKeys.GROUPS.prefix("cluster"), "");
+        return RestoreRig.keys(broker, BackupObjectKeys.GROUPS.prefix("cluster"), "");
     }
 
     private void loseTwoOfFourResults() {

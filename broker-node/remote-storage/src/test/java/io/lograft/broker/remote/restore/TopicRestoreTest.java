@@ -162,7 +162,7 @@ final class TopicRestoreTest {
         RestoreContext context = new RestoreContext(
                 real.image(),
                 real.quorum(),
-                BucketReader.retrying(hanging, RestoreContext.pauses(real.loop(), real.work())),
+                RestoreBucketLister.retrying(hanging, RestoreContext.pauses(real.loop(), real.work())),
                 real.loop(),
                 real.work(),
                 real.random());

@@ -2,8 +2,8 @@ package io.lograft.broker.host.life;
 
 import io.lograft.broker.host.life.InactiveReplicaFiles.Condition;
 import io.lograft.broker.invariant.Check;
-import io.lograft.broker.replica.PartitionConfiguration;
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -385,7 +385,7 @@ public final class ReplicaLifecycle {
             leave(effects);
             return;
         }
-        PartitionConfiguration now = wanted.spec().configuration();
+        PartitionLeaderAndIsr now = wanted.spec().configuration();
         if (now.selfBrokerEpoch() > givenUpInEpoch && now.isCurrentIncarnation() && now.isExpendable()) {
             effects.add(
                     new ReplicaLifecycleEffect.Report(Level.INFO, "recreating the damaged replica from the leader"));
@@ -495,13 +495,13 @@ public final class ReplicaLifecycle {
         if (state != State.RUNNING) {
             return false;
         }
-        PartitionConfiguration now = wanted.spec().configuration();
+        PartitionLeaderAndIsr now = wanted.spec().configuration();
         return now.isCurrentIncarnation()
                 && now.member(now.self()).orElseThrow().inSync();
     }
 
     /** The replica that the metadata want here. */
-    public Optional<ReplicaSpec> spec() {
+    public Optional<DesiredReplicaState> spec() {
         return Optional.ofNullable(wanted).map(ReplicaLifecycleEvent.Wanted::spec);
     }
 
@@ -521,7 +521,7 @@ public final class ReplicaLifecycle {
     /** Returns the replicas that are assigned under this name, or have files under it that are not being deleted. */
     List<PartitionId> claimingReplicas() {
         return Stream.concat(
-                        spec().map(ReplicaSpec::id).stream(),
+                        spec().map(DesiredReplicaState::id).stream(),
                         idleFiles.values().stream()
                                 .filter(files -> !files.isBeingDeleted())
                                 .flatMap(files -> files.id().stream()))

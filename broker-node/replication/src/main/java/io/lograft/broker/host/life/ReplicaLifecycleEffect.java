@@ -1,6 +1,6 @@
 package io.lograft.broker.host.life;
 
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 
@@ -12,10 +12,10 @@ public sealed interface ReplicaLifecycleEffect {
     }
 
     /** Start an idle replica on the complete copy that a move has left, else on the log there, else on a new one. */
-    record Open(ReplicaLocation location, ReplicaSpec spec) implements InDirectory {}
+    record Open(ReplicaLocation location, DesiredReplicaState spec) implements InDirectory {}
 
     /** Pass the metadata on to the replica. */
-    record Configure(ReplicaLocation location, ReplicaSpec spec) implements InDirectory {}
+    record Configure(ReplicaLocation location, DesiredReplicaState spec) implements InDirectory {}
 
     /** Make the replica, if it runs, refuse all further work. */
     record Halt(ReplicaLocation location, String reason) implements InDirectory {}

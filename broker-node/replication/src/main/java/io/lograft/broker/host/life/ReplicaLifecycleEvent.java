@@ -1,6 +1,6 @@
 package io.lograft.broker.host.life;
 
-import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -22,7 +22,7 @@ public sealed interface ReplicaLifecycleEvent {
     record Admitted(Map<PartitionId, DirectoryId> replicas) implements ReplicaLifecycleEvent {}
 
     /** The metadata assigns the replica to this broker with this specification. The directory may be unassigned. */
-    record Wanted(ReplicaSpec spec, DirectoryId directory) implements ReplicaLifecycleEvent {
+    record Wanted(DesiredReplicaState spec, DirectoryId directory) implements ReplicaLifecycleEvent {
         ReplicaLocation location() {
             return new ReplicaLocation(spec.id(), directory);
         }

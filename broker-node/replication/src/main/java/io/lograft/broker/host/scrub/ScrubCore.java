@@ -13,39 +13,39 @@ import java.util.stream.Stream;
 /**
  * Schedules the scrub of one log directory: the background work that verifies stored batches and repairs damage.
  *
- * <p>A pass verifies the replicas in the order of their ids, each with a {@link ReplicaScrubCursor}. A replica that is
+ * <p>A pass verifies the replicas in the order of their ids, each with a {@link ReplicaScrubber}. A replica that is
  * damaged or unreadable is taken out of the pass, and its cursor continues as a separate repair. Damage that a reader
  * reports starts a repair too. The pass and the repairs alternate, so that neither blocks the other.
  *
  * <p>Pure. The caller executes one step at a time, and reports the result before calling {@link #next} again.
  */
 public final class ScrubCore {
-    private final ScrubReplicaView facts;
+    private final ScrubReplicaView replicas;
     private final long intervalMs;
     private final long firstPassAtMs;
     /** The running repairs in round-robin order. The first one is next. */
-    private final SequencedMap<PartitionId, ReplicaScrubCursor> repairs = new LinkedHashMap<>();
+    private final SequencedMap<PartitionId, ReplicaScrubber> repairs = new LinkedHashMap<>();
 
     private long beganMs;
     private long endedMs;
     private boolean isRepairNext;
     /** The walk of the running pass, or null between passes. */
-    private ReplicaScrubCursor pass;
+    private ReplicaScrubber pass;
     /** The walk that returned the last step. */
-    private ReplicaScrubCursor current;
+    private ReplicaScrubber current;
 
     /** The last step, or null once it has a result. Invariant: a step has at most one result, of its own kind. */
     private ScrubStep pendingStep;
 
     /** Continues from the stored progress. Only repairs run before {@code firstPassAtMs}. */
-    public ScrubCore(ScrubReplicaView facts, long intervalMs, long firstPassAtMs, ScrubProgress stored) {
+    public ScrubCore(ScrubReplicaView replicas, long intervalMs, long firstPassAtMs, ScrubProgress stored) {
         this.firstPassAtMs = firstPassAtMs;
-        this.facts = facts;
+        this.replicas = replicas;
         this.intervalMs = intervalMs;
         beganMs = stored.beganMs();
         endedMs = stored.endedMs();
-        pass = stored.pass().map(ReplicaScrubCursor::new).orElse(null);
-        stored.repairs().forEach(point -> repairs.put(point.id(), new ReplicaScrubCursor(point)));
+        pass = stored.pass().map(ReplicaScrubber::new).orElse(null);
+        stored.repairs().forEach(point -> repairs.put(point.id(), new ReplicaScrubber(point)));
     }
 
     /** Returns the next step, or empty if there is nothing to do now. */
@@ -67,26 +67,26 @@ public final class ScrubCore {
         }
         Check.that(!repairs.containsKey(pass.id()), "the scrub's pass verifies a replica that is being repaired");
         current = pass;
-        return facts.others(pass.id()).flatMap(others -> pass.next(others, facts.startOffset(pass.id()), nowMs));
+        return replicas.others(pass.id()).flatMap(others -> pass.next(others, replicas.startOffset(pass.id()), nowMs));
     }
 
     /** Reports damage that a reader has found. That offset is verified first, and then the rest of its replica. */
     public void suspect(PartitionId id, long offset) {
-        repairs.computeIfAbsent(id, absent -> new ReplicaScrubCursor(ScrubProgress.Point.start(id)))
-                .verifyFirst(Math.max(offset, facts.startOffset(id)));
+        repairs.computeIfAbsent(id, absent -> new ReplicaScrubber(ScrubProgress.Point.start(id)))
+                .verifyFirst(Math.max(offset, replicas.startOffset(id)));
     }
 
     private void advancePass(long wallMs) {
         // A clock that was far ahead must not put off the next pass.
         if (pass == null && (beganMs == 0 || Math.abs(wallMs - beganMs) >= intervalMs)) {
             beganMs = wallMs;
-            continueWith(facts.replicas(), wallMs);
+            continueWith(replicas.replicas(), wallMs);
         } else if (pass != null
                 && (pass.isDone()
                         || repairs.containsKey(pass.id())
-                        || facts.others(pass.id()).isEmpty())) {
+                        || replicas.others(pass.id()).isEmpty())) {
             PartitionId last = pass.id();
-            continueWith(facts.replicas().filter(id -> id.compareTo(last) > 0), wallMs);
+            continueWith(replicas.replicas().filter(id -> id.compareTo(last) > 0), wallMs);
         }
     }
 
@@ -94,7 +94,7 @@ public final class ScrubCore {
         pass = remaining
                 .filter(id -> !repairs.containsKey(id))
                 .min(Comparator.naturalOrder())
-                .map(id -> new ReplicaScrubCursor(ScrubProgress.Point.start(id)))
+                .map(id -> new ReplicaScrubber(ScrubProgress.Point.start(id)))
                 .orElse(null);
         if (pass == null) {
             endedMs = wallMs;
@@ -102,13 +102,13 @@ public final class ScrubCore {
     }
 
     private Optional<ScrubStep> nextRepair(long nowMs) {
-        for (ReplicaScrubCursor walk : List.copyOf(repairs.values())) {
-            Optional<ScrubReplicaView.Peers> others = facts.others(walk.id());
+        for (ReplicaScrubber walk : List.copyOf(repairs.values())) {
+            Optional<ScrubReplicaView.Peers> others = replicas.others(walk.id());
             if (walk.isDone() || others.isEmpty()) {
                 repairs.remove(walk.id());
                 continue;
             }
-            Optional<ScrubStep> step = walk.next(others.get(), facts.startOffset(walk.id()), nowMs);
+            Optional<ScrubStep> step = walk.next(others.get(), replicas.startOffset(walk.id()), nowMs);
             if (step.isPresent()) {
                 current = walk;
                 repairs.putLast(walk.id(), walk);
@@ -170,7 +170,7 @@ public final class ScrubCore {
         return new ScrubProgress(
                 beganMs,
                 endedMs,
-                Optional.ofNullable(pass).map(ReplicaScrubCursor::point),
-                repairs.values().stream().map(ReplicaScrubCursor::point).toList());
+                Optional.ofNullable(pass).map(ReplicaScrubber::point),
+                repairs.values().stream().map(ReplicaScrubber::point).toList());
     }
 }

@@ -4,13 +4,13 @@ import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.log.Compaction;
+import io.lograft.broker.log.compact.CompactionKeyHasher;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionThrottle;
-import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.Backoff;
 import io.lograft.model.FutureErrors;
 import io.lograft.model.PartitionId;
@@ -72,9 +72,9 @@ public final class Compactor implements AutoCloseable {
     private record SetAside(long untilMs, long pauseMs) {}
 
     /** A replica with the plan of its compaction. */
-    private record Candidate(PartitionRuntime partition, CompactionPolicy.Plan plan) {}
+    private record Candidate(ReplicaRuntime partition, CompactionPolicy.Plan plan) {}
 
-    private final Collection<PartitionRuntime> replicas;
+    private final Collection<ReplicaRuntime> replicas;
     private final Settings settings;
     private final Clock clock;
     private final BooleanSupplier isClockSound;
@@ -87,7 +87,7 @@ public final class Compactor implements AutoCloseable {
 
     /** One compactor for each directory, so that a hung disk stops no other. They share the memory for keys, and the rate. */
     public static List<Compactor> forEach(
-            List<Collection<PartitionRuntime>> directories,
+            List<Collection<ReplicaRuntime>> directories,
             Settings settings,
             ClusterAgreedClock clocks,
             Stats stats,
@@ -104,7 +104,7 @@ public final class Compactor implements AutoCloseable {
     }
 
     private Compactor(
-            Collection<PartitionRuntime> replicas,
+            Collection<ReplicaRuntime> replicas,
             Settings settings,
             CompactionThrottle throttle,
             ClusterAgreedClock clock,
@@ -172,15 +172,15 @@ public final class Compactor implements AutoCloseable {
     }
 
     private List<Candidate> candidates() throws InterruptedException {
-        Map<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> plans = new LinkedHashMap<>();
+        Map<ReplicaRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> plans = new LinkedHashMap<>();
         long agesAtMs = agesAtMs(clock.wallMs(), isClockSound.getAsBoolean());
-        for (PartitionRuntime partition : replicas) {
+        for (ReplicaRuntime partition : replicas) {
             plans.put(
                     partition,
                     partition.storage().withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)));
         }
         List<Candidate> candidates = new ArrayList<>();
-        for (Map.Entry<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> entry : plans.entrySet()) {
+        for (Map.Entry<ReplicaRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> entry : plans.entrySet()) {
             try {
                 await(entry.getValue())
                         .flatMap(plan -> plan)
@@ -191,7 +191,7 @@ public final class Compactor implements AutoCloseable {
             }
         }
         setAside.keySet()
-                .retainAll(plans.keySet().stream().map(PartitionRuntime::id).collect(Collectors.toSet()));
+                .retainAll(plans.keySet().stream().map(ReplicaRuntime::id).collect(Collectors.toSet()));
         return candidates;
     }
 
@@ -217,13 +217,13 @@ public final class Compactor implements AutoCloseable {
         return Optional.empty();
     }
 
-    private boolean isSetAside(PartitionRuntime partition) {
+    private boolean isSetAside(ReplicaRuntime partition) {
         SetAside aside = setAside.get(partition.id());
         return aside != null && clock.nowMs() < aside.untilMs();
     }
 
     private void compact(Candidate candidate) throws InterruptedException {
-        PartitionRuntime partition = candidate.partition();
+        ReplicaRuntime partition = candidate.partition();
         long end = candidate.plan().end();
         try {
             // Runs at least once, because a log without dirty bytes may have expired tombstones.
@@ -247,11 +247,11 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** Runs one compaction pass. Returns the offset that it reached, or -1 if it was aborted. */
-    private long runOnce(PartitionRuntime partition) throws IOException, InterruptedException {
+    private long runOnce(ReplicaRuntime partition) throws IOException, InterruptedException {
         long startMs = clock.nowMs();
         long wallMs = clock.wallMs();
         boolean isSound = isClockSound.getAsBoolean();
-        KeyHasher hasher = new KeyHasher(random.nextLong(), random.nextLong());
+        CompactionKeyHasher hasher = new CompactionKeyHasher(random.nextLong(), random.nextLong());
         Compaction.Context context =
                 new Compaction.Context(settings.mapBytesMax(), settings.bufferBytes(), host(partition), hasher);
         Optional<Compaction> begun = await(partition
@@ -295,7 +295,7 @@ public final class Compactor implements AutoCloseable {
         return isNoted ? result.cleanedTo() : -1;
     }
 
-    private Compaction.Host host(PartitionRuntime partition) {
+    private Compaction.Host host(ReplicaRuntime partition) {
         return new Compaction.Host() {
             @Override
             public boolean throttle(long bytes) {
@@ -339,7 +339,7 @@ public final class Compactor implements AutoCloseable {
     }
 
     /** Waits for disk space. Segments that this run has replaced count as free only after the next measurement. */
-    private void awaitRoom(PartitionRuntime partition, int bytes) throws DiskFullException, InterruptedException {
+    private void awaitRoom(ReplicaRuntime partition, int bytes) throws DiskFullException, InterruptedException {
         long untilMs = clock.nowMs() + ROOM_WAIT_MS;
         while (!partition.storage().diskBudget().takeForCompaction(bytes)) {
             if (clock.nowMs() >= untilMs || isStopped(TimeUnit.MILLISECONDS.toNanos(POLL_MS))) {
@@ -348,7 +348,7 @@ public final class Compactor implements AutoCloseable {
         }
     }
 
-    private void failed(PartitionRuntime partition, IOException failure) {
+    private void failed(ReplicaRuntime partition, IOException failure) {
         SetAside former = setAside.get(partition.id());
         long pauseMaxMs = failure instanceof DiskFullException ? FULL_DISK_BACKOFF_MS_MAX : SET_ASIDE_MS_MAX;
         long pauseMs = new Backoff(Math.max(1, settings.backoffMs()), pauseMaxMs)

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
  *
  * @param flushes fsyncs and deletes segments
  * @param journal writes the directory's write-ahead journal, which therefore never waits for a flush thread
- * @param changes runs changes to a log outside its event loop; see {@link ReplicaLoop#lendLog}
+ * @param changes runs changes to a log outside its event loop; see {@link ReplicaTaskExecutor#lendLog}
  * @param searches looks up offsets and timestamps in segments
  * @param inSyncReads reads for in-sync followers, which commits wait for
  * @param catchUpReads reads for followers that are catching up

@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.FlushRound;
+import io.lograft.broker.log.PartitionFlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Batches the fsyncs of one partition's log: while one flush runs, new appends wait for the next flush. A small flush
- * goes to the log directory's shared write-ahead journal ({@link JournalDriver}). Any other flush fsyncs the log's own
- * files on a flush thread. With {@code flush.mode=os}, acknowledgements do not wait for a flush, so flushes are rare.
- * Owned by: partition loop.
+ * goes to the log directory's shared write-ahead journal ({@link JournalFlushBatcher}). Any other flush fsyncs the
+ * log's own files on a flush thread. With {@code flush.mode=os}, acknowledgements do not wait for a flush, so flushes
+ * are rare. Owned by: partition loop.
  */
 final class FlushDriver {
     private static final Logger LOG = LoggerFactory.getLogger(FlushDriver.class);
@@ -51,7 +51,7 @@ final class FlushDriver {
         return partition.loopContext().loop();
     }
 
-    /** See {@link ReplicaLoop#runWithLog}. */
+    /** See {@link ReplicaTaskExecutor#runWithLog}. */
     void runWithLog(Runnable task) {
         partition.loop().runWithLog(task);
     }
@@ -89,17 +89,17 @@ final class FlushDriver {
         isWanted = false;
         isLazyRoundDue = false;
         rounds.begin();
-        FlushRound round = log.beginFlush(
+        PartitionFlushRound round = log.beginFlush(
                 bypassesJournal ? Optional.empty() : partition.loopContext().journal());
         if (round.journalWrite().isPresent()) {
-            partition.loopContext().toJournal(new JournalDriver.Round(this, round));
+            partition.loopContext().toJournal(new JournalFlushBatcher.Round(this, round));
         } else {
             dependencies.flushThreads().execute(() -> run(round));
         }
     }
 
     /** The journal has made the round durable, or has declined it. */
-    void leftJournal(FlushRound round) {
+    void leftJournal(PartitionFlushRound round) {
         if (round.isDone()) {
             completed(round);
         } else {
@@ -107,7 +107,7 @@ final class FlushDriver {
         }
     }
 
-    private void run(FlushRound round) {
+    private void run(PartitionFlushRound round) {
         try {
             long startNs = System.nanoTime();
             round.run();
@@ -128,7 +128,7 @@ final class FlushDriver {
     }
 
     /** Schedules the round again, because its records were flushed but there was no space for a side file. */
-    private void outOfRoom(FlushRound round, DiskFullException full) {
+    private void outOfRoom(PartitionFlushRound round, DiskFullException full) {
         LOG.warn("{}: a flush waits for room on the disk: {}", partition.name(), full.getMessage());
         isWanted = true;
         isWaitingForRoom = true;
@@ -139,7 +139,7 @@ final class FlushDriver {
         completed(round);
     }
 
-    private void completed(FlushRound round) {
+    private void completed(PartitionFlushRound round) {
 
         try {
             if (!log.completeFlush(round)) {

@@ -5,7 +5,7 @@ import io.lograft.broker.log.AppendResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.replica.ReplicaEffect;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the log operations that a replica's state machine requests. Owned by: partition loop, except while
- * {@link BlockingEffectOffloader} runs a blocking operation on another thread.
+ * {@link ReplicaDiskIoOffloader} runs a blocking operation on another thread.
  */
 final class LogEffectExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(LogEffectExecutor.class);
@@ -109,7 +109,7 @@ final class LogEffectExecutor {
         return outcome;
     }
 
-    /** See {@link PartitionRuntime#isCopyingStalled}. Any thread. */
+    /** See {@link ReplicaRuntime#isCopyingStalled}. Any thread. */
     boolean isCopyingStalled() {
         return partition.loop().clock().nowMs() < stalledUntilMs;
     }
@@ -155,7 +155,7 @@ final class LogEffectExecutor {
      * disk.
      */
     private boolean takeRoom(int sizeBytes) {
-        DiskBudget diskBudget = dependencies.diskBudget();
+        DiskSpaceBudget diskBudget = dependencies.diskBudget();
         if (diskBudget.take(sizeBytes)) {
             return true;
         }
@@ -182,7 +182,7 @@ final class LogEffectExecutor {
     private ReplicaEvent startOver(ReplicaEffect.StartOverAt start) {
         Optional<List<ProducerStates.Entry>> producers =
                 start.producers() instanceof ByteString bytes && !bytes.isEmpty()
-                        ? ProducerSnapshot.decode(bytes.toByteArray())
+                        ? ProducerSnapshotCodec.decode(bytes.toByteArray())
                         : Optional.of(List.of());
         if (producers.isEmpty()) {
             // Without them this replica could, as leader, append a batch or a marker twice. Its own files are sound,

@@ -21,15 +21,15 @@ public final class PartitionLoopContext {
     private final EventLoop loop;
     private final RetentionSchedule retention;
     private final Consumer<PartitionId> recorder;
-    private final JournalDriver journal;
-    private final List<JournalDriver.Round> journalRounds = new ArrayList<>();
+    private final JournalFlushBatcher journal;
+    private final List<JournalFlushBatcher.Round> journalRounds = new ArrayList<>();
     private final Set<BufferedMessageSender> touchedStreams = new LinkedHashSet<>();
-    private List<PartitionRuntime> touchedPartitions = new ArrayList<>();
-    private List<PartitionRuntime> spare = new ArrayList<>();
+    private List<ReplicaRuntime> touchedPartitions = new ArrayList<>();
+    private List<ReplicaRuntime> spare = new ArrayList<>();
 
     /** {@code recorder} has the log start of a partition written to the disk soon, and may be called by any thread. */
     public PartitionLoopContext(
-            EventLoop loop, RetentionSchedule retention, Consumer<PartitionId> recorder, JournalDriver journal) {
+            EventLoop loop, RetentionSchedule retention, Consumer<PartitionId> recorder, JournalFlushBatcher journal) {
         this.journal = journal;
         this.loop = loop;
         this.retention = retention;
@@ -51,7 +51,7 @@ public final class PartitionLoopContext {
     }
 
     /** The partition has had events; its turn ends with the batch. Called once a turn by each partition. */
-    void touched(PartitionRuntime partition) {
+    void touched(ReplicaRuntime partition) {
         touchedPartitions.add(partition);
     }
 
@@ -66,15 +66,15 @@ public final class PartitionLoopContext {
     }
 
     /** The round goes to the journal at the end of the batch. */
-    void toJournal(JournalDriver.Round round) {
+    void toJournal(JournalFlushBatcher.Round round) {
         journalRounds.add(round);
     }
 
     private void endBatch() {
         while (!touchedPartitions.isEmpty()) {
-            List<PartitionRuntime> ending = touchedPartitions;
+            List<ReplicaRuntime> ending = touchedPartitions;
             touchedPartitions = spare;
-            for (PartitionRuntime partition : ending) {
+            for (ReplicaRuntime partition : ending) {
                 partition.endTurn();
             }
             ending.clear();

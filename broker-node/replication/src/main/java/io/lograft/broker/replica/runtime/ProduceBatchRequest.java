@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.participant.TransactionDecision;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
@@ -36,7 +36,7 @@ public record ProduceBatchRequest(
         int clientLeaderEpoch,
         SentSequences sequences,
         long atOffset,
-        TransactionalWrite transaction,
+        TransactionalBatchInfo transaction,
         Reply reply,
         BufferedMessageSender stream) {
     private static final long MARKER_TIMEOUT_MS = 5_000;
@@ -96,7 +96,7 @@ public record ProduceBatchRequest(
 
     /** Creates a request to append a transaction marker. {@code write} identifies its origin. */
     static ProduceBatchRequest ofMarker(
-            TransactionalWrite write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {
+            TransactionalBatchInfo write, TransactionDecision decision, long wallMs, Consumer<ProduceOutcome> reply) {
         ByteBuffer batch = decision.marker().toBatch(wallMs);
         return new ProduceBatchRequest(
                 batch,

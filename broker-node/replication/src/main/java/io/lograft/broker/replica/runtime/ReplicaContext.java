@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * The log, event loop and dependencies that all components of one {@link PartitionRuntime} share.
+ * The log, event loop and dependencies that all components of one {@link ReplicaRuntime} share.
  *
  * @param events delivers events to the replica; call it only on the replica's event loop
  */
@@ -19,7 +19,7 @@ record ReplicaContext(
         TopicPartition name,
         PartitionLog log,
         PartitionLoopContext loopContext,
-        ReplicaLoop loop,
+        ReplicaTaskExecutor loop,
         ReplicaDependencies dependencies,
         Consumer<ReplicaEvent> events) {
     /** Work on the log that may wait for the disk. */
@@ -27,7 +27,7 @@ record ReplicaContext(
         T run() throws IOException;
     }
 
-    /** Has a thread of the disk do the work, see {@link ReplicaLoop#lendLog}. Its outcome comes on the loop. */
+    /** Has a thread of the disk do the work, see {@link ReplicaTaskExecutor#lendLog}. Its outcome comes on the loop. */
     <T> void onDisk(DiskWork<T> work, Consumer<T> done, Consumer<IOException> failed) {
         loop.lendLog(() -> outcomeOf(work, done, failed), Runnable::run);
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.FollowerToLeaderStreams;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -20,22 +20,22 @@ import java.util.concurrent.Executor;
  */
 public record ReplicaDependencies(
         ReplicationServer followers,
-        LeaderConnections leaders,
+        FollowerToLeaderStreams leaders,
         ReplicaControllerPort proposals,
         DiskThreads threads,
         StorageFailures failures,
-        DiskBudget diskBudget,
+        DiskSpaceBudget diskBudget,
         BrokerMetrics metrics,
         TransactionCoordinatorPort coordinators) {
 
     /** Creates the dependencies for replicas without transactions. */
     public ReplicaDependencies(
             ReplicationServer followers,
-            LeaderConnections leaders,
+            FollowerToLeaderStreams leaders,
             ReplicaControllerPort proposals,
             Executor flushThreads,
             StorageFailures failures,
-            DiskBudget diskBudget,
+            DiskSpaceBudget diskBudget,
             BrokerMetrics metrics) {
         this(
                 followers,

@@ -21,7 +21,7 @@ public final class ReplicaFileMaintenance {
     private final PartitionReplica replica;
     private final PartitionLog log;
     private final FlushDriver flushes;
-    private final RetentionCheck retention;
+    private final RetentionEnforcer retention;
     private final SegmentDeleter deleter;
 
     private volatile boolean areFilesHeld;
@@ -30,7 +30,7 @@ public final class ReplicaFileMaintenance {
     private LogDirectory.Checkpoint recorded;
 
     ReplicaFileMaintenance(
-            ReplicaContext context, PartitionReplica replica, FlushDriver flushes, RetentionCheck retention) {
+            ReplicaContext context, PartitionReplica replica, FlushDriver flushes, RetentionEnforcer retention) {
         this.context = context;
         this.replica = replica;
         this.log = context.log();
@@ -187,7 +187,7 @@ public final class ReplicaFileMaintenance {
     }
 
     /** The free space of the replica's disk. Any thread. */
-    public DiskBudget diskBudget() {
+    public DiskSpaceBudget diskBudget() {
         return context.dependencies().diskBudget();
     }
 

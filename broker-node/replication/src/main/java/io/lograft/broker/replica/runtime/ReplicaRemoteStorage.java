@@ -5,15 +5,15 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.retention.LeaderLogSnapshot;
+import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.replica.FetchDecision;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
-import io.lograft.broker.validation.TopicWriteBan;
+import io.lograft.broker.validation.TopicReadOnlyReason;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.OffsetGaps;
 import io.lograft.record.BatchHeader;
@@ -53,9 +53,9 @@ public final class ReplicaRemoteStorage {
     private final PartitionReplica replica;
     private final ReplicaRequestTracker requests;
     private final FlushDriver flushes;
-    private final RetentionCheck retention;
+    private final RetentionEnforcer retention;
     private final List<WaitingDeletion> deletions = new ArrayList<>(0);
-    private volatile RemoteLogSpec spec = RemoteLogSpec.NONE;
+    private volatile RemoteLogConfigAndRange spec = RemoteLogConfigAndRange.NONE;
     private volatile OffsetGaps gaps = OffsetGaps.NONE;
     private CleanupConfig cleanup;
     private boolean isStopped;
@@ -64,7 +64,7 @@ public final class ReplicaRemoteStorage {
     private boolean isMirrored;
 
     /** The configuration in which this replica is to lead, while it may not yet; else null. */
-    private volatile PartitionConfiguration pendingLeadership;
+    private volatile PartitionLeaderAndIsr pendingLeadership;
 
     private long pendingSinceMs;
 
@@ -79,7 +79,7 @@ public final class ReplicaRemoteStorage {
             PartitionReplica replica,
             ReplicaRequestTracker requests,
             FlushDriver flushes,
-            RetentionCheck retention) {
+            RetentionEnforcer retention) {
         this.retention = retention;
         this.partition = partition;
         this.replica = replica;
@@ -88,13 +88,14 @@ public final class ReplicaRemoteStorage {
     }
 
     /** Returns the configuration for the replica: one without a leader, if it is to lead and may not yet. */
-    PartitionConfiguration configure(ReplicaSpec newer) {
+    PartitionLeaderAndIsr configure(DesiredReplicaState newer) {
         spec = newer.remote();
         gaps = newer.gaps();
-        isMirrored = newer.produce().ban().filter(TopicWriteBan::isMirrored).isPresent();
+        isMirrored =
+                newer.produce().ban().filter(TopicReadOnlyReason::isMirrored).isPresent();
         cleanup = newer.log().cleanup();
         partition.log().remoteChanged(spec.readable());
-        PartitionConfiguration wanted = newer.configuration();
+        PartitionLeaderAndIsr wanted = newer.configuration();
         if (!leads(wanted.leaderEpoch())) {
             wantedStartOffset = 0;
         }
@@ -214,7 +215,7 @@ public final class ReplicaRemoteStorage {
 
     /**
      * Deletes the partition's records below an offset, whether or not the partition is tiered. See
-     * {@link PartitionRuntime#deleteRecords}.
+     * {@link ReplicaRuntime#deleteRecords}.
      */
     void delete(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> callback) {
         if (isStopped || cleanup == null || !spec.isTiered(cleanup)) {
@@ -272,7 +273,7 @@ public final class ReplicaRemoteStorage {
         deletions.clear();
     }
 
-    public RemoteLogSpec spec() {
+    public RemoteLogConfigAndRange spec() {
         return spec;
     }
 
@@ -283,14 +284,14 @@ public final class ReplicaRemoteStorage {
     // ---- for the uploader
 
     /** Returns a snapshot of the log, or empty unless the replica leads in this epoch. */
-    public CompletableFuture<Optional<LeaderLogSnapshot>> describeLog(int leaderEpoch) {
+    public CompletableFuture<Optional<LogSnapshotForUpload>> describeLog(int leaderEpoch) {
         return CompletableFuture.supplyAsync(
                 () -> !isStopped && leads(leaderEpoch) ? Optional.of(localLog()) : Optional.empty(), partition.loop());
     }
 
-    private LeaderLogSnapshot localLog() {
+    private LogSnapshotForUpload localLog() {
         PartitionLog log = partition.log();
-        return new LeaderLogSnapshot(
+        return new LogSnapshotForUpload(
                 log.logStartOffset(),
                 log.lastStableOffset(replica.highWatermark()),
                 replica.highWatermark(),
@@ -313,7 +314,7 @@ public final class ReplicaRemoteStorage {
      * this epoch.
      */
     public boolean awaits(int leaderEpoch) {
-        PartitionConfiguration waiting = pendingLeadership;
+        PartitionLeaderAndIsr waiting = pendingLeadership;
         return waiting != null && waiting.leaderEpoch() == leaderEpoch;
     }
 
@@ -453,7 +454,7 @@ public final class ReplicaRemoteStorage {
 
     private void leadIfReady(int leaderEpoch) {
         if (isReadyFor(leaderEpoch)) {
-            PartitionConfiguration released = pendingLeadership;
+            PartitionLeaderAndIsr released = pendingLeadership;
             pendingLeadership = null;
             partition.on(new ReplicaEvent.MetadataChanged(released));
         } else if (isGapDue()) {

@@ -3,14 +3,14 @@ package io.lograft.broker.replica.runtime;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.state.ProducerSnapshot;
+import io.lograft.broker.log.state.ProducerSnapshotCodec;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
 import io.lograft.broker.replica.transport.BatchByteStrings;
-import io.lograft.broker.replica.transport.CatchUpReplicaLimiter;
 import io.lograft.broker.replica.transport.CatchUpSendThrottle;
+import io.lograft.broker.replica.transport.ReplicaCatchUpRateLimiter;
 import io.lograft.broker.replica.transport.ReplicationMessageEncoder;
 import io.lograft.broker.replica.transport.ReplicationStreamToFollower;
 import io.lograft.broker.replica.transport.ReplicationStreamToLeader;
@@ -31,15 +31,15 @@ final class ReplicationEffectExecutor {
     /** 46 MB. A larger message than a follower accepts would break its stream, with all partitions on it. */
     private static final int PRODUCER_ENTRIES_MAX = 1_000_000;
 
-    private static final CatchUpReplicaLimiter.Permit NO_RECORDS = new CatchUpReplicaLimiter.Permit(0, 0);
+    private static final ReplicaCatchUpRateLimiter.Permit NO_RECORDS = new ReplicaCatchUpRateLimiter.Permit(0, 0);
 
     private final ReplicaContext partition;
     private final PartitionLog log;
     private final ReplicaDependencies dependencies;
     private final ReplicationMessageEncoder messages;
     private final ReplicationDiskReader diskReader;
-    private final Map<BrokerId, CatchUpReplicaLimiter> rateLimiters = new HashMap<>();
-    private ReplicaSpec.Joining joining = ReplicaSpec.Joining.NONE;
+    private final Map<BrokerId, ReplicaCatchUpRateLimiter> rateLimiters = new HashMap<>();
+    private DesiredReplicaState.Joining joining = DesiredReplicaState.Joining.NONE;
 
     /** {@code leadsIn} tells whether the replica runs, and leads in an epoch. */
     ReplicationEffectExecutor(ReplicaContext partition, IntPredicate leadsIn) {
@@ -50,7 +50,7 @@ final class ReplicationEffectExecutor {
         this.messages = new ReplicationMessageEncoder(partition.id());
     }
 
-    void throttle(ReplicaSpec.Joining followers) {
+    void throttle(DesiredReplicaState.Joining followers) {
         joining = followers;
     }
 
@@ -93,11 +93,11 @@ final class ReplicationEffectExecutor {
 
     /**
      * Sends the response to Follow with a producer snapshot. Runs on a disk thread; see
-     * {@link BlockingEffectOffloader}.
+     * {@link ReplicaDiskIoOffloader}.
      */
     private void acceptWithProducers(ReplicationStreamToFollower stream, ReplicaEffect.SendFollowing following) {
         try {
-            byte[] producers = ProducerSnapshot.encode(
+            byte[] producers = ProducerSnapshotCodec.encode(
                     ProducerStates.newest(log.producersBelow(following.truncateTo()), PRODUCER_ENTRIES_MAX));
             stream.add(messages.encode(following, ByteString.copyFrom(producers)));
             stream.flush();
@@ -113,7 +113,7 @@ final class ReplicationEffectExecutor {
             diskReader.notSent(append);
             return;
         }
-        CatchUpReplicaLimiter.Permit permit = append.maxBytes() > 0 ? acquirePermit(append, stream) : NO_RECORDS;
+        ReplicaCatchUpRateLimiter.Permit permit = append.maxBytes() > 0 ? acquirePermit(append, stream) : NO_RECORDS;
         Consumer<LogReadResult.Batches> send = batches -> send(append, stream, batches, permit.waitMs());
         if (permit.bytes() == 0) {
             send.accept(new LogReadResult.Batches(List.of(), append.fromOffset(), 0));
@@ -147,16 +147,16 @@ final class ReplicationEffectExecutor {
     }
 
     /** How much the follower may get now. Only one that catches up is throttled. */
-    private CatchUpReplicaLimiter.Permit acquirePermit(
+    private ReplicaCatchUpRateLimiter.Permit acquirePermit(
             ReplicaEffect.AppendTo append, ReplicationStreamToFollower stream) {
         CatchUpSendThrottle throttle = dependencies.followers().throttle();
         long reassignmentRate = joining.replicas().contains(append.follower()) ? joining.bytesPerSecond() : 0;
         if (reassignmentRate == 0 && (stream.kind() != ReplicationStreamKind.CATCH_UP || !throttle.limitsAllCopies())) {
             rateLimiters.remove(append.follower());
-            return new CatchUpReplicaLimiter.Permit(append.maxBytes(), 0);
+            return new ReplicaCatchUpRateLimiter.Permit(append.maxBytes(), 0);
         }
         return rateLimiters
-                .computeIfAbsent(append.follower(), follower -> new CatchUpReplicaLimiter(throttle))
+                .computeIfAbsent(append.follower(), follower -> new ReplicaCatchUpRateLimiter(throttle))
                 .acquire(
                         new CatchUpSendThrottle.Limits(append.follower(), reassignmentRate, stream.grant()),
                         Math.clamp(bytesFrom(append.fromOffset()), 1, append.maxBytes()),

@@ -3,7 +3,7 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,7 @@ final class TruncatedRecordSaver {
         this.partition = partition;
     }
 
-    void configure(PartitionConfiguration configuration) {
+    void configure(PartitionLeaderAndIsr configuration) {
         lastUncleanEpoch = configuration.lastUncleanEpoch();
     }
 

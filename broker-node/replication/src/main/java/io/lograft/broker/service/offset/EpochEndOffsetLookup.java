@@ -1,7 +1,7 @@
 package io.lograft.broker.service.offset;
 
 import io.lograft.broker.replica.FetchDecision;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.offset.OffsetLookupResult.Found;
 import io.lograft.broker.service.offset.OffsetLookupResult.Refused;
 import io.lograft.model.ErrorCode;
@@ -15,7 +15,7 @@ final class EpochEndOffsetLookup {
     private EpochEndOffsetLookup() {}
 
     static CompletableFuture<OffsetLookupResult> of(
-            int leaderEpoch, PartitionRuntime partition, FetchDecision.Committed committed) {
+            int leaderEpoch, ReplicaRuntime partition, FetchDecision.Committed committed) {
         if (leaderEpoch < 0 || leaderEpoch > committed.leaderEpoch()) {
             // The barrier has confirmed this leader, so the epoch belongs to a deleted topic or another cluster.
             // Clients reset their position after this response, but would retry forever after an error.

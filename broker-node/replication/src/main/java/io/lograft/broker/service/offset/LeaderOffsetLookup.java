@@ -3,8 +3,8 @@ package io.lograft.broker.service.offset;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.replica.FetchDecision;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.broker.service.offset.OffsetLookupResult.Found;
@@ -25,15 +25,15 @@ import java.util.function.Function;
  * Thread-safe.
  */
 public final class LeaderOffsetLookup {
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final PartitionLeaderLookup leaderLookup;
     private final FreshMetadataBarrier barrier;
-    private final Function<PartitionRuntime, Executor> readers;
+    private final Function<ReplicaRuntime, Executor> readers;
     private final RemoteTimestampLookup remote;
 
     /** Creates a lookup without remote storage. {@code readers} runs the searches that may block on the disk. */
     public LeaderOffsetLookup(
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             PartitionLeaderLookup leaderLookup,
             FreshMetadataBarrier barrier,
             Executor readers) {
@@ -42,10 +42,10 @@ public final class LeaderOffsetLookup {
 
     /** Creates a lookup with remote storage, and with an executor for each replica's disk. */
     public LeaderOffsetLookup(
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             PartitionLeaderLookup leaderLookup,
             FreshMetadataBarrier barrier,
-            Function<PartitionRuntime, Executor> readers,
+            Function<ReplicaRuntime, Executor> readers,
             RemoteTimestampLookup remote) {
         this.remote = remote;
         this.partitions = partitions;
@@ -55,17 +55,17 @@ public final class LeaderOffsetLookup {
     }
 
     /** Runs one query. A failure is returned as a refusal, never thrown. */
-    public CompletableFuture<OffsetLookupResult> find(OffsetLookupQuery question) {
-        Optional<PartitionRuntime> led = partitions.find(question.partition());
+    public CompletableFuture<OffsetLookupResult> find(OffsetLookupQuery query) {
+        Optional<ReplicaRuntime> led = partitions.find(query.partition());
         if (led.isEmpty()) {
-            return CompletableFuture.completedFuture(Refused.of(leaderLookup.notLeaderError(question.partition())));
+            return CompletableFuture.completedFuture(Refused.of(leaderLookup.notLeaderError(query.partition())));
         }
-        PartitionRuntime partition = led.get();
-        int epoch = question.clientLeaderEpoch();
-        Isolation isolation = question.isolation();
+        ReplicaRuntime partition = led.get();
+        int epoch = query.clientLeaderEpoch();
+        Isolation isolation = query.isolation();
         ReplicaCheck ofLeadership = callback -> partition.queries().checkLeadership(epoch, callback);
         ReplicaCheck ofEnd = callback -> partition.queries().checkEndOffset(epoch, callback);
-        return switch (question.position()) {
+        return switch (query.position()) {
             case OffsetLookupQuery.Position.Earliest earliest ->
                 checked(partition, ofLeadership)
                         .thenApply(ifCommitted(committed -> at(committed.logStartOffset(), partition, committed)));
@@ -86,7 +86,7 @@ public final class LeaderOffsetLookup {
             case OffsetLookupQuery.Position.Latest latest ->
                 confirmed(partition, ofEnd)
                         .thenApply(ifCommitted(committed -> at(committed.end(isolation), partition, committed)));
-            case OffsetLookupQuery.Position.AtOrAfter time -> atOrAfter(time.timestampMs(), partition, question);
+            case OffsetLookupQuery.Position.AtOrAfter time -> atOrAfter(time.timestampMs(), partition, query);
             case OffsetLookupQuery.Position.GreatestTime greatest ->
                 confirmed(partition, ofEnd)
                         .thenApplyAsync(
@@ -116,7 +116,7 @@ public final class LeaderOffsetLookup {
      * Estimates the timestamp of a record that is only in remote storage, or returns -1. Does not block or download
      * records.
      */
-    public long estimateMs(PartitionRuntime partition, long offset) {
+    public long estimateMs(ReplicaRuntime partition, long offset) {
         return remote.estimateMs(partition, offset);
     }
 
@@ -125,13 +125,10 @@ public final class LeaderOffsetLookup {
      * match, but cannot report that there is none.
      */
     private CompletableFuture<OffsetLookupResult> atOrAfter(
-            long timestampMs, PartitionRuntime partition, OffsetLookupQuery question) {
-        int epoch = question.clientLeaderEpoch();
+            long timestampMs, ReplicaRuntime partition, OffsetLookupQuery query) {
+        int epoch = query.clientLeaderEpoch();
         Function<FetchDecision, OffsetLookupResult> local = ifCommitted(committed -> found(
-                partition,
-                committed,
-                question.isolation(),
-                end -> partition.log().offsetForTime(timestampMs, end)));
+                partition, committed, query.isolation(), end -> partition.log().offsetForTime(timestampMs, end)));
         Function<FetchDecision, CompletableFuture<OffsetLookupResult>> search =
                 verdict -> orOlder(local.apply(verdict), partition, found -> remote.firstFrom(partition, timestampMs));
         return checked(partition, callback -> partition.queries().checkEndOffset(epoch, callback))
@@ -155,7 +152,7 @@ public final class LeaderOffsetLookup {
     /** Remote storage is searched last, so that it has the records which have left the disk in the meantime. */
     private static CompletableFuture<OffsetLookupResult> orOlder(
             OffsetLookupResult local,
-            PartitionRuntime partition,
+            ReplicaRuntime partition,
             Function<Found, CompletableFuture<Optional<OffsetAndTime>>> search) {
         if (!(local instanceof Found found)) {
             return CompletableFuture.completedFuture(local);
@@ -172,7 +169,7 @@ public final class LeaderOffsetLookup {
     }
 
     private static OffsetLookupResult belowRemoteEnd(
-            int distance, PartitionRuntime partition, FetchDecision.Committed committed) {
+            int distance, ReplicaRuntime partition, FetchDecision.Committed committed) {
         RemoteOffsetRange span = partition.log().remote();
         return span.hasRecords()
                 ? at(span.endOffset() - distance, partition, committed)
@@ -184,7 +181,7 @@ public final class LeaderOffsetLookup {
         boolean submit(Consumer<FetchDecision> callback);
     }
 
-    private static CompletableFuture<FetchDecision> checked(PartitionRuntime partition, ReplicaCheck check) {
+    private static CompletableFuture<FetchDecision> checked(ReplicaRuntime partition, ReplicaCheck check) {
         CompletableFuture<FetchDecision> verdict = new CompletableFuture<>();
         if (!check.submit(verdict::complete)) {
             verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
@@ -196,7 +193,7 @@ public final class LeaderOffsetLookup {
      * Runs a check after a metadata barrier, and compares the result with the new image. The replica's loop may not yet
      * have seen that the leader has changed or the replica was removed.
      */
-    private CompletableFuture<FetchDecision> confirmed(PartitionRuntime partition, ReplicaCheck check) {
+    private CompletableFuture<FetchDecision> confirmed(ReplicaRuntime partition, ReplicaCheck check) {
         return barrier.pass(partition.id())
                 .thenCompose(passed -> checked(partition, check))
                 .thenApply(verdict -> {
@@ -218,7 +215,7 @@ public final class LeaderOffsetLookup {
         return new FetchDecision.Refused(code, message, Optional.empty(), -1, -1, -1, -1);
     }
 
-    private static OffsetLookupResult at(long offset, PartitionRuntime partition, FetchDecision.Committed committed) {
+    private static OffsetLookupResult at(long offset, ReplicaRuntime partition, FetchDecision.Committed committed) {
         return Found.at(offset, OffsetLookupResult.NONE, partition.log(), committed.leaderEpoch());
     }
 
@@ -244,7 +241,7 @@ public final class LeaderOffsetLookup {
     }
 
     private static OffsetLookupResult found(
-            PartitionRuntime partition, FetchDecision.Committed committed, Isolation isolation, Search search) {
+            ReplicaRuntime partition, FetchDecision.Committed committed, Isolation isolation, Search search) {
         try {
             return search.below(committed.end(isolation))
                     .map(found ->
@@ -255,7 +252,7 @@ public final class LeaderOffsetLookup {
         }
     }
 
-    static OffsetLookupResult unreadable(PartitionRuntime partition, IOException broken) {
+    static OffsetLookupResult unreadable(ReplicaRuntime partition, IOException broken) {
         partition.readFailed(broken);
         return Refused.of(ErrorCode.STORAGE_ERROR, partition.name() + ": " + broken.getMessage());
     }

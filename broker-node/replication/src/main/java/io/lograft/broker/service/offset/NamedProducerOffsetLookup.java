@@ -2,7 +2,7 @@ package io.lograft.broker.service.offset;
 
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.replica.FetchDecision;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.offset.OffsetLookupResult.Found;
 import io.lograft.broker.service.offset.OffsetLookupResult.Refused;
 import io.lograft.model.ErrorCode;
@@ -19,7 +19,7 @@ final class NamedProducerOffsetLookup {
     private NamedProducerOffsetLookup() {}
 
     static CompletableFuture<OffsetLookupResult> of(
-            OffsetLookupQuery.Position.LastOf query, PartitionRuntime partition, FetchDecision.Committed committed) {
+            OffsetLookupQuery.Position.LastOf query, ReplicaRuntime partition, FetchDecision.Committed committed) {
         String name = query.producer();
         long idOfName = NamedProducerId.of(name);
         // A user's producer that has written nothing yet continues the sequences of the name alone.
@@ -37,7 +37,7 @@ final class NamedProducerOffsetLookup {
 
     private static OffsetLookupResult toResult(
             String name,
-            PartitionRuntime partition,
+            ReplicaRuntime partition,
             FetchDecision.Committed committed,
             Optional<ProducerStates.Entry> last) {
         if (last.isEmpty()) {

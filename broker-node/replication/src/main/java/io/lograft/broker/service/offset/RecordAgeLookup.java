@@ -2,7 +2,7 @@ package io.lograft.broker.service.offset;
 
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.FetchDecision;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.Isolation;
 import io.lograft.record.BatchReader;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class RecordAgeLookup {
     /** Returns the age of the record at an offset of a local leader, within the committed range. */
     static OffsetLookupResult of(
             long requestedOffset,
-            PartitionRuntime partition,
+            ReplicaRuntime partition,
             FetchDecision.Committed committed,
             Isolation isolation,
             RemoteTimestampLookup remote) {
@@ -46,7 +46,7 @@ final class RecordAgeLookup {
      * The first record at or behind the offset may be in a later batch. Markers are skipped: a group that commits the
      * offset behind the last record of a transaction would otherwise seem to wait at its marker for ever.
      */
-    private static Next next(PartitionRuntime partition, long offset, long end) throws IOException {
+    private static Next next(ReplicaRuntime partition, long offset, long end) throws IOException {
         long behindMarkers = offset;
         long next = offset;
         for (int batches = 0; batches < BATCHES_MAX && next < end; batches++) {

@@ -25,8 +25,8 @@ public final class TopicPolicy {
     // RE2 takes linear time, so no topic name can keep a network thread busy.
     private static final Setting<Pattern> NAME = TopicPolicySettingTable.NAME_PATTERN.readAs(TopicPolicy::pattern);
     private static final Setting<Pattern> EXEMPT = TopicPolicySettingTable.EXEMPT_PATTERN.readAs(TopicPolicy::pattern);
-    private static final Setting<List<TopicSettingRule>> RULES =
-            TopicPolicySettingTable.SETTINGS.readAs(TopicSettingRule::parseAll);
+    private static final Setting<List<TopicPolicySettingRule>> RULES =
+            TopicPolicySettingTable.SETTINGS.readAs(TopicPolicySettingRule::parseAll);
 
     /** All settings of a policy. Their {@code read} refuses a wrong pattern or rule, which the quorum does not. */
     public static final List<Setting<?>> SETTINGS =
@@ -44,7 +44,7 @@ public final class TopicPolicy {
     private final Map<String, String> written;
     private final Optional<Pattern> name;
     private final Optional<Pattern> exempt;
-    private final List<TopicSettingRule> rules;
+    private final List<TopicPolicySettingRule> rules;
 
     /** Parses a policy from the values of those {@link #SETTINGS} that are set, by key. */
     TopicPolicy(Map<String, String> written) {

@@ -180,12 +180,14 @@ public final class TopicPolicyGuard {
     /** By default a topic gets fewer replicas while brokers are down, and the others when they are back. */
     private static Shape shape(ClusterImage image, MetadataCommand.CreateTopic create) {
         int usual = create.defaults().replicationFactor();
-        int asked = create.replicationFactor();
+        int requested = create.replicationFactor();
         int atFirst = Math.clamp(TopicPlacement.candidates(image).size(), 1, usual);
         int atLast = Math.clamp(image.replicaBrokers().size(), 1, usual);
         int partitionCount =
                 create.partitionCount() == 0 ? create.defaults().partitionCount() : create.partitionCount();
-        return asked == 0 ? new Shape(partitionCount, atFirst, atLast) : new Shape(partitionCount, asked, asked);
+        return requested == 0
+                ? new Shape(partitionCount, atFirst, atLast)
+                : new Shape(partitionCount, requested, requested);
     }
 
     private static Shape shape(TopicImage topic) {

@@ -1,11 +1,11 @@
 package io.lograft.broker.service.read;
 
-import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,14 +20,14 @@ public interface FetchBatchSource {
     FetchBatchSource LOCAL = new FetchBatchSource() {
         @Override
         public LogReadResult read(
-                PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+                ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
                 throws IOException {
             return partition.log().read(offset, limit, end, memory);
         }
 
         @Override
-        public CommittedRead readCommitted(
-                PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+        public ReadCommittedResult readCommitted(
+                ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
                 throws IOException {
             return partition.log().readCommitted(offset, limit, end, memory);
         }
@@ -38,15 +38,15 @@ public interface FetchBatchSource {
      * ReadCache.Loan)}.
      */
     LogReadResult read(
-            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException;
 
     /**
      * Reads whole batches together with their aborted transactions, with the contract of
      * {@link PartitionLog#readCommitted}.
      */
-    CommittedRead readCommitted(
-            PartitionRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+    ReadCommittedResult readCommitted(
+            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
             throws IOException;
 
     /** This source for a reader that jumps from batch to batch, for which little more than one batch is prepared. */
@@ -64,7 +64,7 @@ public interface FetchBatchSource {
      * any thread, once it can. The preparation must continue if the fetch ends, because a client whose request has
      * timed out will retry.
      */
-    default Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+    default Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
         return Optional.empty();
     }
 
@@ -77,5 +77,5 @@ public interface FetchBatchSource {
     }
 
     /** Reports that a reader will not continue at this offset, so that data prepared for it may be released. */
-    default void leave(PartitionRuntime partition, long offset) {}
+    default void leave(ReplicaRuntime partition, long offset) {}
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.broker.replica.FetchDecision;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.model.ErrorCode;
@@ -21,7 +21,7 @@ public final class FetchOffsetValidator {
 
     /** Runs a replica's local check of a fetch position. */
     public interface ReplicaCheck {
-        CompletableFuture<FetchDecision> check(PartitionRuntime partition, Position position);
+        CompletableFuture<FetchDecision> check(ReplicaRuntime partition, Position position);
     }
 
     /** Creates a validator that runs the checks on the replicas' loops. */
@@ -49,7 +49,7 @@ public final class FetchOffsetValidator {
     public record Position(long offset, int clientLeaderEpoch, int lastReadEpoch) {}
 
     /** Validates a position. The future completes normally, on any thread. */
-    CompletableFuture<FetchDecision> validate(PartitionRuntime partition, Position position) {
+    CompletableFuture<FetchDecision> validate(ReplicaRuntime partition, Position position) {
         return replicaCheck.check(partition, position).thenCompose(verdict -> {
             boolean isForeign = hasForeignEpoch(verdict, position);
             if (!isForeign && !isAboveTheEnd(verdict, position)) {
@@ -79,7 +79,7 @@ public final class FetchOffsetValidator {
     /**
      * Drops the last-read epoch from the position, unless the metadata has a newer leader than the one that refused it.
      */
-    private Position withoutEpoch(PartitionRuntime partition, Position position, FetchDecision verdict) {
+    private Position withoutEpoch(ReplicaRuntime partition, Position position, FetchDecision verdict) {
         int leaderEpoch = ((FetchDecision.Refused) verdict).leaderEpoch();
         return leaderEpoch == leaderLookup.leaderEpoch(partition.id())
                 ? new Position(position.offset(), leaderEpoch, -1)
@@ -92,13 +92,13 @@ public final class FetchOffsetValidator {
                 && position.offset() > refused.logStartOffset();
     }
 
-    private FetchDecision confirmed(PartitionRuntime partition, Position position, FetchDecision verdict) {
+    private FetchDecision confirmed(ReplicaRuntime partition, Position position, FetchDecision verdict) {
         boolean isOutdated = isAboveTheEnd(verdict, position)
                 && ((FetchDecision.Refused) verdict).leaderEpoch() < leaderLookup.leaderEpoch(partition.id());
         return isOutdated ? refused(ErrorCode.NOT_LEADER, partition.name() + " has begun another leadership") : verdict;
     }
 
-    private static CompletableFuture<FetchDecision> checkOnItsLoop(PartitionRuntime partition, Position position) {
+    private static CompletableFuture<FetchDecision> checkOnItsLoop(ReplicaRuntime partition, Position position) {
         CompletableFuture<FetchDecision> verdict = new CompletableFuture<>();
         boolean isAccepted = partition
                 .queries()

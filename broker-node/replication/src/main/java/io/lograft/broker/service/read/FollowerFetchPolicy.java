@@ -1,8 +1,8 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.broker.replica.ReadReplica;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.PartitionLeaderLookup;
 import io.lograft.model.BrokerId;
 import java.util.Optional;
@@ -16,15 +16,15 @@ final class FollowerFetchPolicy {
 
     /** Returns true if the replica is a follower and may serve this client's fetch. */
     static boolean admits(
-            PartitionRuntime partition, ReplicaReadView view, FetchStartPosition start, PartitionLeaderLookup brokers) {
-        return view.role() == ReplicaReadView.Role.FOLLOWER
+            ReplicaRuntime partition, ReplicaReadBounds view, FetchStartPosition start, PartitionLeaderLookup brokers) {
+        return view.role() == ReplicaReadBounds.Role.FOLLOWER
                 && isInRack(partition.broker(), start, brokers)
                 && isClearlyValid(partition, view, start);
     }
 
     /** The follower to which a leader sends this client; empty if the leader serves it. */
     static Optional<BrokerId> followerFor(
-            PartitionRuntime partition, ReplicaReadView view, FetchStartPosition start, PartitionLeaderLookup brokers) {
+            ReplicaRuntime partition, ReplicaReadBounds view, FetchStartPosition start, PartitionLeaderLookup brokers) {
         // A client whose position the follower would refuse would be sent back and forth.
         if (start.rack().isEmpty()
                 || isInRack(partition.broker(), start, brokers)
@@ -47,14 +47,14 @@ final class FollowerFetchPolicy {
      * Returns true if a follower can accept the position. That includes offsets between its high watermark and its log
      * end, because it learns of a commit just after the leader's consumers do.
      */
-    private static boolean isClearlyValid(PartitionRuntime partition, ReplicaReadView view, FetchStartPosition start) {
+    private static boolean isClearlyValid(ReplicaRuntime partition, ReplicaReadBounds view, FetchStartPosition start) {
         return (start.clientLeaderEpoch() < 0 || start.clientLeaderEpoch() == view.leaderEpoch())
                 && start.offset() >= partition.log().logStartOffset()
                 && start.offset() <= partition.log().logEndOffset()
                 && fitsLastRead(partition, view, start);
     }
 
-    private static boolean fitsLastRead(PartitionRuntime partition, ReplicaReadView view, FetchStartPosition start) {
+    private static boolean fitsLastRead(ReplicaRuntime partition, ReplicaReadBounds view, FetchStartPosition start) {
         if (start.style() != FetchStartPosition.Style.STREAM) {
             return LastFetchedEpochCheck.isClearlyValid(start, partition);
         }

@@ -1,7 +1,7 @@
 package io.lograft.broker.service.read;
 
-import io.lograft.broker.replica.runtime.PartitionRuntime;
-import io.lograft.broker.replica.runtime.ReplicaReadView;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.model.PartitionId;
@@ -15,12 +15,12 @@ final class LastFetchedEpochCheck {
     private LastFetchedEpochCheck() {}
 
     /** Returns true if the fetch is certainly valid, so that the epoch's end offset need not be looked up. */
-    static boolean isClearlyValid(FetchStartPosition start, PartitionRuntime partition) {
+    static boolean isClearlyValid(FetchStartPosition start, ReplicaRuntime partition) {
         int epoch = start.lastReadEpoch();
         if (epoch < 0) {
             return true;
         }
-        ReplicaReadView view = partition.view();
+        ReplicaReadBounds view = partition.view();
         long offset = start.offset();
         boolean isAtStart = offset == view.logStartOffset() && epoch <= view.leaderEpoch();
         boolean isOfLeader = epoch == view.leaderEpoch() && offset <= view.highWatermark();

@@ -7,7 +7,7 @@ public final class FullDisks {
     private FullDisks() {}
 
     /** Only the broker's reserve is free. */
-    public static void fillToReserve(DiskBudget diskBudget) {
-        diskBudget.measured(DiskBudget.reserveBytes(TOTAL_BYTES), TOTAL_BYTES);
+    public static void fillToReserve(DiskSpaceBudget diskBudget) {
+        diskBudget.measured(DiskSpaceBudget.reserveBytes(TOTAL_BYTES), TOTAL_BYTES);
     }
 }

@@ -25,7 +25,7 @@ final class CatchUpSendThrottleTest {
     private final class Copy {
         private final int from;
         private final int to;
-        private final CatchUpReplicaLimiter allowance;
+        private final ReplicaCatchUpRateLimiter allowance;
         private long ownRate;
         private long writeRate;
         private long logBytes = 1_000_000_000_000L;
@@ -38,13 +38,13 @@ final class CatchUpSendThrottleTest {
             this.to = to;
             senders.computeIfAbsent(from, id -> new CatchUpSendThrottle()).limit(RATE, 1);
             receivers.computeIfAbsent(to, id -> new CatchUpReceiveThrottle()).limit(RATE, 1);
-            allowance = new CatchUpReplicaLimiter(senders.get(from));
+            allowance = new ReplicaCatchUpRateLimiter(senders.get(from));
         }
 
         void step() {
             logBytes += writeRate / 1_000;
             while (dueMs <= nowMs) {
-                CatchUpReplicaLimiter.Permit permit = allowance.acquire(
+                ReplicaCatchUpRateLimiter.Permit permit = allowance.acquire(
                         new CatchUpSendThrottle.Limits(new BrokerId(to), ownRate, grant), 1 << 20, logBytes, nowMs);
                 dueMs = nowMs + permit.waitMs();
                 if (permit.bytes() > 0) {

@@ -3,8 +3,8 @@ package io.lograft.broker.service.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
-import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.DynamicConfigService;
+import io.lograft.broker.service.MetadataCommandSubmitter;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.Feature;
@@ -30,7 +30,7 @@ final class TopicPolicyGuardTest {
     private static final BrokerId THIRD = new BrokerId(3);
 
     private final FuzzedMetadata world = worldAt(MetadataVersion.LATEST);
-    private final CommandSubmitter controller = world::submit;
+    private final MetadataCommandSubmitter controller = world::submit;
     private final TopicAdminService topics = new TopicAdminService(controller, TopicDefaults.STANDARD, world::image);
     private final TopicPolicyGuard guard = TopicPolicyGuard.unconfigured();
 
@@ -230,7 +230,7 @@ final class TopicPolicyGuardTest {
     @Test
     void aPolicyIsForAllBrokersAndWaitsForTheUpgrade() {
         FuzzedMetadata older = worldAt(Feature.TOPIC_POLICIES.version() - 1);
-        CommandSubmitter toOlder = older::submit;
+        MetadataCommandSubmitter toOlder = older::submit;
 
         assertThat(change(controller, SettingsOwner.broker(new BrokerId(1)), "topic.policy.replicas.min", "2")
                         .message())
@@ -266,7 +266,8 @@ final class TopicPolicyGuardTest {
                 .isEmpty();
     }
 
-    private static MetadataCommandReply change(CommandSubmitter to, SettingsOwner owner, String key, String value) {
+    private static MetadataCommandReply change(
+            MetadataCommandSubmitter to, SettingsOwner owner, String key, String value) {
         return new DynamicConfigService(to)
                 .alter(owner, Map.of(key, value), List.of(), false)
                 .join();

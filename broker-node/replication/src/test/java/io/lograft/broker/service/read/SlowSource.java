@@ -1,10 +1,10 @@
 package io.lograft.broker.service.read;
 
-import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Optional;
@@ -16,7 +16,7 @@ public final class SlowSource implements FetchBatchSource {
     private int preparations;
 
     @Override
-    public Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+    public Optional<CompletableFuture<Void>> prepare(ReplicaRuntime partition, long offset) {
         if (arrival.isDone()) {
             return Optional.empty();
         }
@@ -25,14 +25,14 @@ public final class SlowSource implements FetchBatchSource {
     }
 
     @Override
-    public LogReadResult read(PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+    public LogReadResult read(ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {
         return LOCAL.read(partition, offset, limit, end, memory);
     }
 
     @Override
-    public CommittedRead readCommitted(
-            PartitionRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+    public ReadCommittedResult readCommitted(
+            ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
             throws IOException {
         return LOCAL.readCommitted(partition, offset, limit, end, memory);
     }

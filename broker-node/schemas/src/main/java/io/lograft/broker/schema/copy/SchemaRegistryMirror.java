@@ -9,7 +9,7 @@ import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryMerge;
 import io.lograft.broker.schema.registry.SubjectName;
-import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.model.SchemaTransfer;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
@@ -43,7 +43,7 @@ public final class SchemaRegistryMirror {
     private record Use(String id, String subject) {}
 
     private final ExternalSchemaRegistryReader source;
-    private final SchemaStore store;
+    private final SchemaRegistryStore store;
     private final Clock clock;
     private final AtomicLong begunCopies = new AtomicLong();
 
@@ -56,7 +56,7 @@ public final class SchemaRegistryMirror {
     private IOException failure;
     private long failedAtMs;
 
-    public SchemaRegistryMirror(ExternalSchemaRegistryReader source, SchemaStore store, Clock clock) {
+    public SchemaRegistryMirror(ExternalSchemaRegistryReader source, SchemaRegistryStore store, Clock clock) {
         this.source = source;
         this.store = store;
         this.clock = clock;

@@ -15,9 +15,9 @@ public final class BoundedStringWriter extends Writer {
     }
 
     @Override
-    public void write(char[] chars, int from, int count) throws DecodeException {
+    public void write(char[] chars, int from, int count) throws PayloadDecodeException {
         if (count > charsMax - text.length()) {
-            throw new DecodeException("its JSON would have more than " + charsMax + " characters");
+            throw new PayloadDecodeException("its JSON would have more than " + charsMax + " characters");
         }
         text.append(chars, from, count);
     }

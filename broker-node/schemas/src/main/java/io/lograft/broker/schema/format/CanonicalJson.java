@@ -38,11 +38,11 @@ public final class CanonicalJson {
         }
     }
 
-    public static JsonElement parseRecord(String text) throws DecodeException {
+    public static JsonElement parseRecord(String text) throws PayloadDecodeException {
         try {
             return parseSchema(text);
         } catch (InvalidSchemaException malformed) {
-            throw new DecodeException(malformed.getMessage());
+            throw new PayloadDecodeException(malformed.getMessage());
         }
     }
 

@@ -33,7 +33,7 @@ public abstract class ParsedSchema {
     /** Returns the text to store and serve. That is the submitted text, unless clients need an equivalent form. */
     public abstract String text();
 
-    /** How much text this object stands for, without its {@link SchemaImportCache}. */
+    /** How much text this object stands for, without its {@link ParsedSchemaReferenceCache}. */
     public int ownChars() {
         return text().length();
     }

@@ -2,8 +2,8 @@ package io.lograft.broker.schema.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.schema.registry.SchemaDeletion;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaDeletionRequest;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
@@ -61,7 +61,7 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
 
     @Override
     public void registerSchema(RegisterSchemaRequest request, StreamObserver<RegisterSchemaResponse> client) {
-        SchemaRegistration registration = new SchemaRegistration(
+        SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
                 SubjectName.parse(request.getSubject()), WireSchemas.definition(request.getContent()));
         serve(
                 client,
@@ -160,7 +160,7 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
 
     @Override
     public void deleteSchema(DeleteSchemaRequest request, StreamObserver<DeleteSchemaResponse> client) {
-        SchemaDeletion deletion = new SchemaDeletion(
+        SchemaDeletionRequest deletion = new SchemaDeletionRequest(
                 SubjectName.parse(request.getSubject()),
                 request.getVersion(),
                 request.getPermanent(),

@@ -12,8 +12,8 @@ import io.lograft.broker.schema.registry.SchemaRegistryRecord.Schema;
 import io.lograft.broker.schema.registry.SchemaRegistryRecord.Version;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;
-import io.lograft.broker.validation.SchemaRules;
 import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.RecordCursor;
@@ -39,7 +39,8 @@ final class BatchSchemaValidator {
     private final PartCheck values;
     private boolean mayBeOutdated;
 
-    BatchSchemaValidator(SchemaRegistryImage image, CachingSchemaParser parsed, String topic, SchemaRules rules) {
+    BatchSchemaValidator(
+            SchemaRegistryImage image, CachingSchemaParser parsed, String topic, TopicSchemaValidationRules rules) {
         this.image = image;
         this.parsed = parsed;
         this.topic = topic;
@@ -66,7 +67,7 @@ final class BatchSchemaValidator {
     /** Checks the keys or the values. */
     private final class PartCheck {
         private final KeyOrValue part;
-        private final SchemaRules.Part rules;
+        private final TopicSchemaValidationRules.Part rules;
 
         /** These fields cache the previous record's schema lookup, because a batch usually has a single schema. */
         private SchemaEnvelope lastEnvelope;
@@ -75,14 +76,14 @@ final class BatchSchemaValidator {
         private boolean hasLastPassed;
         private final Map<SchemaId, ParsedSchema> inUse = new HashMap<>();
 
-        PartCheck(KeyOrValue part, SchemaRules.Part rules) {
+        PartCheck(KeyOrValue part, TopicSchemaValidationRules.Part rules) {
             this.part = part;
             this.rules = rules;
         }
 
         Optional<String> fault(DecodedRecord record) {
             int size = part == KeyOrValue.KEY ? record.keySizeBytes() : record.valueSizeBytes();
-            if (rules.depth() == SchemaRules.Depth.NONE || size < 0 || repeatsLastId(record, size)) {
+            if (rules.depth() == TopicSchemaValidationRules.Depth.NONE || size < 0 || repeatsLastId(record, size)) {
                 return Optional.empty();
             }
             ByteBuffer bytes = part == KeyOrValue.KEY ? record.keyBuffer() : record.valueBuffer();
@@ -96,8 +97,8 @@ final class BatchSchemaValidator {
         /** The usual case of a check by id, decided without making an object. */
         private boolean repeatsLastId(DecodedRecord record, int size) {
             return hasLastPassed
-                    && rules.depth() == SchemaRules.Depth.ID
-                    && rules.naming() == SchemaRules.Naming.TOPIC
+                    && rules.depth() == TopicSchemaValidationRules.Depth.ID
+                    && rules.naming() == TopicSchemaValidationRules.Naming.TOPIC
                     && record.headerCount() == 0
                     && lastEnvelope.isPrefixOf(
                             record.array(),
@@ -154,7 +155,7 @@ final class BatchSchemaValidator {
              * subject, and throws if the payload does not match the schema.
              */
             boolean takes(SchemaEnvelope envelope) throws IOException {
-                String wanted = (subject != null && rules.naming() == SchemaRules.Naming.TOPIC)
+                String wanted = (subject != null && rules.naming() == TopicSchemaValidationRules.Naming.TOPIC)
                         ? subject
                         : subject(id, envelope);
                 if (!wanted.equals(subject)) {
@@ -163,7 +164,7 @@ final class BatchSchemaValidator {
                             .filter(use -> !use.isDeleted())
                             .findFirst();
                 }
-                if (version.isPresent() && rules.depth() == SchemaRules.Depth.PAYLOAD) {
+                if (version.isPresent() && rules.depth() == TopicSchemaValidationRules.Depth.PAYLOAD) {
                     schema(id).check(envelope);
                 }
                 return version.isPresent();

@@ -6,10 +6,10 @@ import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
-import io.lograft.broker.schema.store.SchemaStore;
-import io.lograft.broker.service.SchemaValidation;
-import io.lograft.broker.validation.SchemaRules;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
+import io.lograft.broker.service.ProduceSchemaValidation;
 import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.record.RecordBatch;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Validates produced records against their schemas, using this broker's copy of the schema registry. */
-public final class ProduceSchemaValidator implements SchemaValidation {
+public final class ProduceSchemaValidator implements ProduceSchemaValidation {
     /** A producer is told to send again after this time, long before its request times out. */
     private static final long CATCH_UP_MS_MAX = 2_000;
 
-    private final SchemaStore store;
+    private final SchemaRegistryStore store;
     private final BoundedVirtualThreadExecutor reads;
 
     /** A cache of its own, so that the registry's clients cannot push the schemas of busy topics out. */
@@ -31,13 +31,13 @@ public final class ProduceSchemaValidator implements SchemaValidation {
     private final SchemaViolationCounter violations = new SchemaViolationCounter();
 
     /** {@code reads} has the threads that wait for the registry's log. */
-    public ProduceSchemaValidator(SchemaStore store, BoundedVirtualThreadExecutor reads) {
+    public ProduceSchemaValidator(SchemaRegistryStore store, BoundedVirtualThreadExecutor reads) {
         this.store = store;
         this.reads = reads;
     }
 
     @Override
-    public SchemaViolations check(String topic, SchemaRules rules, RecordBatch batch) {
+    public SchemaViolations check(String topic, TopicSchemaValidationRules rules, RecordBatch batch) {
         return new BatchSchemaValidator(store.image(), parsed, topic, rules).check(batch);
     }
 
@@ -60,7 +60,8 @@ public final class ProduceSchemaValidator implements SchemaValidation {
     }
 
     @Override
-    public void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaViolations faults) {
+    public void count(
+            String topic, Optional<Caller> sender, TopicSchemaValidationRules rules, SchemaViolations faults) {
         violations.count(topic, sender, rules, faults);
     }
 

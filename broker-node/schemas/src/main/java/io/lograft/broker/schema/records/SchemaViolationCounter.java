@@ -4,9 +4,9 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.text.TerminalEscaper;
-import io.lograft.broker.usage.ClientKey;
-import io.lograft.broker.validation.SchemaRules;
+import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,15 +25,16 @@ final class SchemaViolationCounter {
     private final Map<Series, Long> counts = new LinkedHashMap<>();
 
     /** Logs the reason once for each series, because a client that is only counted gets no error. */
-    synchronized void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaViolations faults) {
+    synchronized void count(
+            String topic, Optional<Caller> sender, TopicSchemaValidationRules rules, SchemaViolations faults) {
         String outcome = rules.isEnforced() ? "refused" : "written";
         Series series = new Series(
                 topic,
                 sender.map(caller -> caller.identity().name()).orElse(""),
-                ClientKey.shortened(sender.map(Caller::clientId).orElse("")),
+                ClientUsageKey.shortened(sender.map(Caller::clientId).orElse("")),
                 outcome);
         if (!counts.containsKey(series) && counts.size() >= SERIES_MAX) {
-            series = new Series(ClientKey.OTHER, ClientKey.OTHER, ClientKey.OTHER, outcome);
+            series = new Series(ClientUsageKey.OTHER, ClientUsageKey.OTHER, ClientUsageKey.OTHER, outcome);
         }
         if (!counts.containsKey(series)) {
             LOG.warn(
@@ -49,7 +50,7 @@ final class SchemaViolationCounter {
 
     /** Returns the counts in Prometheus' text format, after dropping those of deleted topics. */
     synchronized String metrics(Predicate<String> exists) {
-        counts.keySet().removeIf(series -> !series.topic.equals(ClientKey.OTHER) && !exists.test(series.topic));
+        counts.keySet().removeIf(series -> !series.topic.equals(ClientUsageKey.OTHER) && !exists.test(series.topic));
         MetricFamily family = new MetricFamily(Metric.INVALID_RECORDS);
         counts.forEach(
                 (series, count) -> family.add(count, series.topic, series.user, series.clientId, series.outcome));

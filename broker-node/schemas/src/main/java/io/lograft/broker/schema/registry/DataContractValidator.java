@@ -37,8 +37,8 @@ final class DataContractValidator {
     private DataContractValidator() {}
 
     static void check(SchemaDefinition definition) {
-        METADATA.check("metadata", SchemaMetadata.parse("metadata", definition.metadata()));
-        RULE_SET.check("ruleSet", SchemaMetadata.parse("ruleSet", definition.ruleSet()));
+        METADATA.check("metadata", SchemaDataContractFields.parse("metadata", definition.metadata()));
+        RULE_SET.check("ruleSet", SchemaDataContractFields.parse("ruleSet", definition.ruleSet()));
     }
 
     private static Form oneOf(String... words) {

@@ -3,8 +3,8 @@ package io.lograft.broker.schema.registry;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaImportCache;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ final class ParsedSchemaCache {
 
     private CachedSchema parse(Input input) {
         List<Shared> used = new ArrayList<>();
-        SchemaImportCache sharing = new SchemaImportCache() {
+        ParsedSchemaReferenceCache sharing = new ParsedSchemaReferenceCache() {
             @Override
             public <T> T of(Object key, int chars, Class<T> type, Parsing<T> parsing) throws InvalidSchemaException {
                 Shared known = findImport(key);

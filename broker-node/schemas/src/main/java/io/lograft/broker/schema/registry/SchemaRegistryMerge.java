@@ -46,7 +46,7 @@ public record SchemaRegistryMerge(List<SchemaRegistryRecord> foreign) {
                     SchemaSearch.normalized(SchemaRegistryImage.EMPTY, subject.context(), one.definition());
             String guid = GUID.matcher(one.guid()).matches()
                     ? one.guid().toLowerCase(Locale.ROOT)
-                    : SchemaRegistration.guidOf(definition);
+                    : SchemaRegistrationRequest.guidOf(definition);
             records.add(new Schema(version.id(), guid, definition, ""));
             records.add(version);
         }

@@ -99,12 +99,12 @@ public final class SchemaSearch {
             SchemaRegistryImage image, List<Version> versions, SchemaDefinition requested, CachingSchemaParser parsed) {
         Function<Version, Schema> schemaOf =
                 version -> image.schema(version.id()).orElseThrow();
-        boolean hasNumber =
-                SchemaMetadata.property(requested, SchemaMetadata.VERSION).isPresent();
+        boolean hasNumber = SchemaDataContractFields.property(requested, SchemaDataContractFields.VERSION)
+                .isPresent();
         List<Version> alike = versions.reversed().stream()
                 .filter(version -> isAlike(schemaOf.apply(version).definition(), requested))
                 .sorted(Comparator.comparing(version -> hasNumber
-                        && !SchemaMetadata.haveSameNumber(
+                        && !SchemaDataContractFields.haveSameNumber(
                                 schemaOf.apply(version).definition(), requested)))
                 .toList();
         Optional<Version> byText = alike.stream()
@@ -137,9 +137,9 @@ public final class SchemaSearch {
         return stored.type().equals(requested.type())
                 && (requested.references().isEmpty() || hasSameReferences(stored, requested))
                 && (requested.metadata().isEmpty()
-                        || SchemaMetadata.areEquivalent(requested.metadata(), stored.metadata()))
+                        || SchemaDataContractFields.areEquivalent(requested.metadata(), stored.metadata()))
                 && (requested.ruleSet().isEmpty()
-                        || SchemaMetadata.areEquivalent(requested.ruleSet(), stored.ruleSet()));
+                        || SchemaDataContractFields.areEquivalent(requested.ruleSet(), stored.ruleSet()));
     }
 
     private static boolean isWrittenAs(SchemaDefinition stored, SchemaDefinition requested) {
@@ -161,7 +161,7 @@ public final class SchemaSearch {
         }
         // Tools that put a file into a request keep the byte order mark that some editors write.
         String text = requested.text().startsWith("\uFEFF") ? requested.text().substring(1) : requested.text();
-        return SchemaMetadata.normalized(requested
+        return SchemaDataContractFields.normalized(requested
                 .withText(text)
                 .withReferences(requested.references().stream()
                         .map(reference -> numbered(image, context, reference))

@@ -58,9 +58,10 @@ public record SubjectCompatibilityChecker(SchemaRegistryImage image, SubjectName
 
     private Predicate<Version> inGroupOf(SchemaDefinition definition) {
         Optional<String> key = SubjectSettings.of(image, subject).group();
-        Optional<String> group = key.flatMap(name -> SchemaMetadata.property(definition, name));
+        Optional<String> group = key.flatMap(name -> SchemaDataContractFields.property(definition, name));
         return version -> group.isEmpty()
-                || group.equals(SchemaMetadata.property(image.describe(version).definition(), key.orElseThrow()));
+                || group.equals(SchemaDataContractFields.property(
+                        image.describe(version).definition(), key.orElseThrow()));
     }
 
     /** Normalizes the requested schema. A request with only metadata or rules gets the text of the latest version. */

@@ -4,9 +4,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
-import io.lograft.broker.schema.registry.SchemaDeletion;
-import io.lograft.broker.schema.registry.SchemaMetadata;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaDataContractFields;
+import io.lograft.broker.schema.registry.SchemaDeletionRequest;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaSearch.VersionFilter;
@@ -80,7 +80,7 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
         JsonObject body = call.json();
         SchemaRegistryJsonCodec.refuseTagChanges(body);
         SchemaVersion requested = SchemaRegistryJsonCodec.version(body);
-        SchemaRegistration registration = new SchemaRegistration(
+        SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
                 call.subject(),
                 requested.definition(),
                 Math.max(0, requested.id()),
@@ -106,7 +106,7 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
         }
         return reads.versions(call.caller(), call.subject(), call.versionFilter()).reversed().stream()
                 .filter(version -> IntStream.range(0, keys.size())
-                        .allMatch(i -> SchemaMetadata.property(version.definition(), keys.get(i))
+                        .allMatch(i -> SchemaDataContractFields.property(version.definition(), keys.get(i))
                                 .equals(Optional.of(values.get(i)))))
                 .findFirst()
                 .map(version -> responseOf(call, version))
@@ -119,7 +119,7 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
     }
 
     private JsonArray deleteSubject(SchemaRegistryRestRequest call) {
-        return call.page(delete(call, SchemaDeletion.WHOLE_SUBJECT).stream(), JsonPrimitive::new);
+        return call.page(delete(call, SchemaDeletionRequest.WHOLE_SUBJECT).stream(), JsonPrimitive::new);
     }
 
     private Integer deleteVersion(SchemaRegistryRestRequest call) {
@@ -128,7 +128,8 @@ record SubjectRoutes(SchemaRegistryReadService reads, SchemaRegistryWriteService
 
     private List<Integer> delete(SchemaRegistryRestRequest call, int version) {
         return changes.delete(
-                call.caller(), new SchemaDeletion(call.subject(), version, call.is("permanent"), call.is("force")));
+                call.caller(),
+                new SchemaDeletionRequest(call.subject(), version, call.is("permanent"), call.is("force")));
     }
 
     private JsonObject check(SchemaRegistryRestRequest call, SubjectAndVersion against) {

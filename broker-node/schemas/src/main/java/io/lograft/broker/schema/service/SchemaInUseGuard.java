@@ -6,7 +6,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.schema.format.KeyOrValue;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.records.SchemaUsageFinder;
-import io.lograft.broker.schema.registry.SchemaDeletion;
+import io.lograft.broker.schema.registry.SchemaDeletionRequest;
 import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
@@ -16,7 +16,7 @@ import io.lograft.broker.schema.registry.SchemaRegistryRecord.Version;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SubjectCompatibilityChecker;
 import io.lograft.broker.schema.registry.SubjectName;
-import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.model.SchemaDefinition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * Protects the schemas that stored records use. It refuses to delete such a schema permanently, and checks a new schema
  * against the schemas that a topic's records actually use. Thread-safe.
  */
-public record SchemaInUseGuard(SchemaStore store, SchemaTaskExecutor work, SchemaUsageFinder retained) {
+public record SchemaInUseGuard(SchemaRegistryStore store, SchemaTaskExecutor work, SchemaUsageFinder retained) {
     private static final int NAMES_MAX = 10;
 
     /** The result of checking a schema against a topic's records, and how many records were not read in time. */
@@ -44,7 +44,7 @@ public record SchemaInUseGuard(SchemaStore store, SchemaTaskExecutor work, Schem
      * removes no other schema than those that were searched for.
      */
     Function<SchemaRegistryImage, SchemaRegistryWriteResult<List<Integer>>> guarded(
-            Caller caller, SchemaDeletion deletion) {
+            Caller caller, SchemaDeletionRequest deletion) {
         SchemaRegistryImage image = store.current();
         Set<SchemaId> ids = removedBy(deletion.decide(image));
         if (!ids.isEmpty()) {
@@ -112,10 +112,10 @@ public record SchemaInUseGuard(SchemaStore store, SchemaTaskExecutor work, Schem
     public TopicCheckResult checkAgainstTopic(
             Caller caller, SubjectName requested, SchemaDefinition definition, String topic) {
         SchemaRegistryImage image = store.current();
-        SubjectAuthorizer rights = new SubjectAuthorizer(caller);
-        SubjectName subject = rights.resolveAliasAndAuthorize(image, Operation.DESCRIBE, requested);
-        rights.authorizeReferences(image, subject, definition);
-        rights.authorize(Operation.READ, Resource.topic(topic));
+        SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
+        SubjectName subject = authorizer.resolveAliasAndAuthorize(image, Operation.DESCRIBE, requested);
+        authorizer.authorizeReferences(image, subject, definition);
+        authorizer.authorize(Operation.READ, Resource.topic(topic));
         KeyOrValue part = requested.name().equals(KeyOrValue.KEY.subject(topic)) ? KeyOrValue.KEY : KeyOrValue.VALUE;
         SchemaUsageFinder.Content content = retained.contentOf(image, topic, part);
         Map<String, Schema> written = new LinkedHashMap<>();
@@ -124,7 +124,7 @@ public record SchemaInUseGuard(SchemaStore store, SchemaTaskExecutor work, Schem
                     .filter(use -> use.name().subject().equals(subject))
                     .findFirst();
             if (own.isPresent() || requested.name().equals(part.subject(topic))) {
-                rights.authorizeSchema(image, schema.id());
+                authorizer.authorizeSchema(image, schema.id());
                 written.put(
                         own.map(use -> "version " + use.name().number())
                                 .orElse("schema " + schema.id().number()),

@@ -4,7 +4,7 @@ import io.lograft.access.Operation;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.registry.SchemaId;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
@@ -16,7 +16,7 @@ import io.lograft.broker.schema.registry.SubjectAndVersion;
 import io.lograft.broker.schema.registry.SubjectCompatibilityChecker;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.SubjectSettings;
-import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaVersion;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * no leader. Other queries first read that log to its end, so they see every change that any broker has acknowledged.
  * Thread-safe.
  */
-public record SchemaRegistryReadService(SchemaStore store, SchemaTaskExecutor work) {
+public record SchemaRegistryReadService(SchemaRegistryStore store, SchemaTaskExecutor work) {
     /**
      * The settings of a subject or a context.
      *
@@ -55,9 +55,9 @@ public record SchemaRegistryReadService(SchemaStore store, SchemaTaskExecutor wo
             return fresh.get();
         }
         // A version that this broker has not read yet may authorize the caller, or name another context.
-        SubjectAuthorizer rights = new SubjectAuthorizer(caller);
+        SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
         boolean isCertain = image.usesOf(known.get().id()).stream()
-                .filter(rights::maySee)
+                .filter(authorizer::maySee)
                 .anyMatch(use -> image.contexts().size() == 1
                         || hint.isContext()
                         || use.name().subject().name().equals(hint.name()));
@@ -89,9 +89,9 @@ public record SchemaRegistryReadService(SchemaStore store, SchemaTaskExecutor wo
     }
 
     private static List<Schema> visibleWithGuid(Caller caller, SchemaRegistryImage image, String guid) {
-        SubjectAuthorizer rights = new SubjectAuthorizer(caller);
+        SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
         return image.schemasWithGuid(guid).stream()
-                .filter(schema -> image.usesOf(schema.id()).stream().anyMatch(rights::maySee))
+                .filter(schema -> image.usesOf(schema.id()).stream().anyMatch(authorizer::maySee))
                 .toList();
     }
 
@@ -100,10 +100,10 @@ public record SchemaRegistryReadService(SchemaStore store, SchemaTaskExecutor wo
     }
 
     private static SchemaVersion shown(Caller caller, SchemaRegistryImage image, Schema schema, SubjectName hint) {
-        SubjectAuthorizer rights = new SubjectAuthorizer(caller);
-        rights.authorizeSchema(image, schema.id());
+        SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
+        authorizer.authorizeSchema(image, schema.id());
         return image.usesOf(schema.id()).stream()
-                .filter(rights::maySee)
+                .filter(authorizer::maySee)
                 .min(Comparator.comparing(
                                 (Version use) -> !use.name().subject().name().equals(hint.name()))
                         .thenComparing(Version::isDeleted))
@@ -210,7 +210,7 @@ public record SchemaRegistryReadService(SchemaStore store, SchemaTaskExecutor wo
         return freshOrCached(
                 () -> {
                     SchemaRegistryImage image = store.current();
-                    return lookUp(caller, image, new SchemaRegistration(requested, definition), versionFilter)
+                    return lookUp(caller, image, new SchemaRegistrationRequest(requested, definition), versionFilter)
                             .orElseThrow(() -> {
                                 SubjectName subject = SubjectSettings.resolveAlias(image, requested);
                                 var unused = SchemaSearch.versions(image, subject, versionFilter);
@@ -218,16 +218,20 @@ public record SchemaRegistryReadService(SchemaStore store, SchemaTaskExecutor wo
                                         subject.title() + " does not have this schema");
                             });
                 },
-                () -> lookUp(caller, store.image(), new SchemaRegistration(requested, definition), versionFilter));
+                () -> lookUp(
+                        caller, store.image(), new SchemaRegistrationRequest(requested, definition), versionFilter));
     }
 
     private Optional<SchemaVersion> lookUp(
-            Caller caller, SchemaRegistryImage image, SchemaRegistration requested, VersionFilter versionFilter) {
-        SubjectAuthorizer rights = new SubjectAuthorizer(caller);
-        SubjectName own = rights.resolveAliasAndAuthorize(image, Operation.DESCRIBE, requested.subject());
+            Caller caller,
+            SchemaRegistryImage image,
+            SchemaRegistrationRequest requested,
+            VersionFilter versionFilter) {
+        SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
+        SubjectName own = authorizer.resolveAliasAndAuthorize(image, Operation.DESCRIBE, requested.subject());
         return SchemaSearch.sameNameInAllContexts(image, own)
                 .filter(subject ->
-                        subject.equals(own) || (!image.versionsOf(subject).isEmpty() && rights.maySee(subject)))
+                        subject.equals(own) || (!image.versionsOf(subject).isEmpty() && authorizer.maySee(subject)))
                 .flatMap(subject -> lookUp(image, subject, requested.requested(), versionFilter).stream())
                 .findFirst();
     }
@@ -247,9 +251,9 @@ public record SchemaRegistryReadService(SchemaStore store, SchemaTaskExecutor wo
     /** Compares with one version, or with those that a registration would if the number is 0. */
     public SchemaCompatibilityResult check(Caller caller, SubjectAndVersion requested, SchemaDefinition definition) {
         SchemaRegistryImage image = store.current();
-        SubjectAuthorizer rights = new SubjectAuthorizer(caller);
-        SubjectName subject = rights.resolveAliasAndAuthorize(image, Operation.DESCRIBE, requested.subject());
-        rights.authorizeReferences(image, subject, definition);
+        SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
+        SubjectName subject = authorizer.resolveAliasAndAuthorize(image, Operation.DESCRIBE, requested.subject());
+        authorizer.authorizeReferences(image, subject, definition);
         boolean isNew = image.versionsOf(subject).stream().noneMatch(VersionFilter.LIVE);
         if (requested.number() == 0 || (isNew && requested.number() == SchemaVersion.LATEST)) {
             return work.run(

@@ -5,8 +5,8 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.AuditLogger;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.schema.registry.SchemaDeletion;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaDeletionRequest;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
@@ -15,7 +15,7 @@ import io.lograft.broker.schema.registry.SchemaRegistryRecord;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SubjectConfigChange;
 import io.lograft.broker.schema.registry.SubjectName;
-import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.model.SchemaTransfer;
 import io.lograft.model.SchemaVersion;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class SchemaRegistryWriteService {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaRegistryWriteService.class);
 
-    private final SchemaStore store;
+    private final SchemaRegistryStore store;
     private final SchemaTaskExecutor work;
     private final SchemaInUseGuard guards;
     private final Supplier<Optional<String>> newIdBlockedReason;
@@ -46,7 +46,7 @@ public final class SchemaRegistryWriteService {
 
     /** {@code newIdBlockedReason} says why no new id may be given now, if that is so. */
     public SchemaRegistryWriteService(
-            SchemaStore store,
+            SchemaRegistryStore store,
             SchemaTaskExecutor work,
             SchemaInUseGuard guards,
             Supplier<Optional<String>> newIdBlockedReason) {
@@ -57,17 +57,17 @@ public final class SchemaRegistryWriteService {
     }
 
     /** A producer whose schema is registered already can start even if the log has no leader. */
-    public SchemaVersion register(Caller caller, SchemaRegistration request) {
-        SubjectAuthorizer rights = new SubjectAuthorizer(caller);
+    public SchemaVersion register(Caller caller, SchemaRegistrationRequest request) {
+        SubjectAuthorizer authorizer = new SubjectAuthorizer(caller);
         if (request.id() != 0) {
             // An id belongs to the whole context, and the highest one would use up all others.
-            rights.authorize(Operation.ALTER, Resource.CLUSTER);
+            authorizer.authorize(Operation.ALTER, Resource.CLUSTER);
         }
         Function<SchemaRegistryImage, SchemaRegistryWriteResult<SchemaVersion>> rule = image -> {
-            SubjectName subject = rights.resolveAliasAndAuthorize(image, Operation.WRITE, request.subject());
-            rights.authorizeReferences(image, subject, request.requested());
-            SchemaRegistration registration =
-                    new SchemaRegistration(subject, request.requested(), request.id(), request.version());
+            SubjectName subject = authorizer.resolveAliasAndAuthorize(image, Operation.WRITE, request.subject());
+            authorizer.authorizeReferences(image, subject, request.requested());
+            SchemaRegistrationRequest registration =
+                    new SchemaRegistrationRequest(subject, request.requested(), request.id(), request.version());
             return unlessBanned(work.run(parsed -> registration.decide(image, parsed)));
         };
         try {
@@ -107,7 +107,7 @@ public final class SchemaRegistryWriteService {
     }
 
     /** Returns the numbers of the deleted versions. */
-    public List<Integer> delete(Caller caller, SchemaDeletion deletion) {
+    public List<Integer> delete(Caller caller, SchemaDeletionRequest deletion) {
         new SubjectAuthorizer(caller).authorize(Operation.DELETE, deletion.subject());
         return change(
                 caller,

@@ -4,8 +4,8 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.OffsetPreservingAppender;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
@@ -43,7 +43,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
     static final long COMMIT_MS_MAX = 3_000;
 
     private final Supplier<ClusterImage> image;
-    private final PartitionRegistry partitions;
+    private final LocalReplicaRegistry partitions;
     private final LeaderOffsetLookup offsets;
     private final Clock clock;
     private final BlockingGrpcCallRunner calls;
@@ -51,7 +51,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
 
     public SchemaLogLeaderServiceApi(
             Supplier<ClusterImage> image,
-            PartitionRegistry partitions,
+            LocalReplicaRegistry partitions,
             LeaderOffsetLookup offsets,
             Clock clock,
             BlockingGrpcCallRunner calls) {
@@ -90,14 +90,14 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
         });
     }
 
-    private PartitionRuntime leaderPartition() {
+    private ReplicaRuntime leaderPartition() {
         return SchemaLogGrpcClient.topicIn(image.get())
                 .flatMap(topic -> partitions.find(new PartitionId(topic.id(), 0)))
                 .filter(partition -> partition.view().isLeader())
                 .orElseThrow(() -> GrpcErrors.exception(ErrorCode.NOT_LEADER, "this broker does not lead it now"));
     }
 
-    private ReadSchemaLogResponse read(PartitionRuntime partition, ReadSchemaLogRequest request) {
+    private ReadSchemaLogResponse read(ReplicaRuntime partition, ReadSchemaLogRequest request) {
         SchemaLogPlace from = request.getFrom();
         String topicId = partition.id().topic().toString();
         // An unclean election, or a restore of the metadata, can take away records that a broker has read.
@@ -117,7 +117,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
         return page.setIsLast(nextOffset >= endOffset).build();
     }
 
-    private long confirmedEnd(PartitionRuntime partition) {
+    private long confirmedEnd(ReplicaRuntime partition) {
         OffsetLookupQuery latest = new OffsetLookupQuery(partition.id(), -1, new OffsetLookupQuery.Position.Latest());
         return switch (offsets.find(latest).join()) {
             case OffsetLookupResult.Found found -> found.offset();
@@ -127,7 +127,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
 
     /** Adds the next entries to the page, and returns the offset after them. */
     private static long addEntries(
-            PartitionRuntime partition, long offset, long endOffset, ReadSchemaLogResponse.Builder page) {
+            ReplicaRuntime partition, long offset, long endOffset, ReadSchemaLogResponse.Builder page) {
         try {
             if (!(partition.read(offset, PAGE_BYTES, endOffset) instanceof LogReadResult.Batches batches)) {
                 throw GrpcErrors.exception(ErrorCode.OFFSET_NOT_AVAILABLE, "the log has changed during the read");
@@ -149,7 +149,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
         SchemaRegistryRecordCodec.check(batches.fault());
     }
 
-    private void append(PartitionRuntime partition, AppendSchemaLogRequest request) {
+    private void append(ReplicaRuntime partition, AppendSchemaLogRequest request) {
         BatchBuilder builder = new BatchBuilder(RecordBatch.SIZE_BYTES_LIMIT);
         long timeMs = clock.wallMs();
         for (SchemaLogEntry entry : request.getEntriesList()) {

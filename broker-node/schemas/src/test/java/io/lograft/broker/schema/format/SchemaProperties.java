@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.TextFormat;
 import io.lograft.broker.schema.format.parser.SchemaParser;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SubjectName;
@@ -94,7 +94,7 @@ public abstract class SchemaProperties<S> {
     }
 
     private SchemaRegistryWriteResult<SchemaVersion> register(SchemaRegistryImage image, String text) {
-        return new SchemaRegistration(SubjectName.parse("s"), SchemaDefinition.of(format().name(), text))
+        return new SchemaRegistrationRequest(SubjectName.parse("s"), SchemaDefinition.of(format().name(), text))
                 .decide(image, new CachingSchemaParser());
     }
 

@@ -10,8 +10,8 @@ import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaId;
 import io.lograft.broker.schema.rest.RestRig;
-import io.lograft.broker.validation.SchemaRules;
 import io.lograft.broker.validation.SchemaViolations;
+import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -118,7 +118,7 @@ final class BatchSchemaValidatorTest {
     @Test
     void offendersAreCountedByClientWithinALimit() {
         SchemaViolationCounter violations = new SchemaViolationCounter();
-        SchemaRules counting = SchemaRules.of(Map.of("schema.validation.mode", "count"));
+        TopicSchemaValidationRules counting = TopicSchemaValidationRules.of(Map.of("schema.validation.mode", "count"));
         SchemaViolations two = new SchemaViolations(List.of(new RecordFault(0, "no")), 2, false);
         for (int client = 0; client < SchemaViolationCounter.SERIES_MAX + 3; client++) {
             violations.count("orders", Optional.of(api.access.caller("ann", "c" + client)), counting, two);
@@ -134,7 +134,8 @@ final class BatchSchemaValidatorTest {
     private SchemaViolations check(Map<String, String> topic, Consumer<BatchBuilder> records) {
         BatchBuilder batch = new BatchBuilder(1 << 10);
         records.accept(batch);
-        return new BatchSchemaValidator(api.store.image(), new CachingSchemaParser(), "orders", SchemaRules.of(topic))
+        return new BatchSchemaValidator(
+                        api.store.image(), new CachingSchemaParser(), "orders", TopicSchemaValidationRules.of(topic))
                 .check(RecordBatch.of(batch.build(BatchOptions.plain(Compression.GZIP))));
     }
 

@@ -9,7 +9,7 @@ import io.lograft.access.Operation;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
-import io.lograft.broker.schema.registry.SchemaDeletion;
+import io.lograft.broker.schema.registry.SchemaDeletionRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.rest.RestRig;
@@ -90,7 +90,7 @@ final class SchemaUsageFinderTest {
         records.ids.put("big", List.of(2, 1, 2));
         records.recordsPerRead = 1;
         SchemaRegistryWriteService changes = api.changes;
-        SchemaDeletion deletion = new SchemaDeletion(SubjectName.parse("orders-value"), 1, true);
+        SchemaDeletionRequest deletion = new SchemaDeletionRequest(SubjectName.parse("orders-value"), 1, true);
         for (long unread : List.of(2L, 0L)) {
             assertThatThrownBy(() -> changes.delete(api.access.caller("admin", ""), deletion))
                     .isInstanceOfSatisfying(

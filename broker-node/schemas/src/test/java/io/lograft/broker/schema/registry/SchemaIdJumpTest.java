@@ -14,7 +14,7 @@ final class SchemaIdJumpTest {
 
     private static int nextId(SchemaRegistryImage image, String subject) {
         SchemaDefinition definition = new SchemaDefinition("AVRO", "\"long\"", List.of(), "", "");
-        return new SchemaRegistration(SubjectName.parse(subject), definition)
+        return new SchemaRegistrationRequest(SubjectName.parse(subject), definition)
                 .decide(image, new CachingSchemaParser())
                 .response()
                 .id();

@@ -23,7 +23,7 @@ import io.lograft.broker.schema.service.SchemaRegistryReadService;
 import io.lograft.broker.schema.service.SchemaRegistryWriteService;
 import io.lograft.broker.schema.service.SchemaTaskExecutor;
 import io.lograft.broker.schema.store.ModelSchemaLog;
-import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.schema.store.SchemaRegistryStore;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 /** One broker's REST API over a log in memory. Bodies are written with single quotes. */
 public final class RestRig {
     public final ModelSchemaLog log;
-    public final SchemaStore store;
+    public final SchemaRegistryStore store;
     public final ModelRecords records = new ModelRecords();
     public final SchemaInUseGuard guards;
     public final SchemaRegistryWriteService changes;
@@ -73,7 +73,7 @@ public final class RestRig {
         this.log = log;
         access = new TestAccess(mode);
         access.put();
-        store = new SchemaStore(log, log);
+        store = new SchemaRegistryStore(log, log);
         SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), Runnable::run);
         guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, log));
         changes = new SchemaRegistryWriteService(store, work, guards, Optional::empty);

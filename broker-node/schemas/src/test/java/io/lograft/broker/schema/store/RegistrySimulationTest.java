@@ -3,8 +3,8 @@ package io.lograft.broker.schema.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.schema.registry.CachingSchemaParser;
-import io.lograft.broker.schema.registry.SchemaDeletion;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaDeletionRequest;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryErrorCode;
 import io.lograft.broker.schema.registry.SchemaRegistryException;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
@@ -43,7 +43,7 @@ class RegistrySimulationTest {
 
     private final ModelSchemaLog log = new ModelSchemaLog();
     private final CachingSchemaParser parsed = new CachingSchemaParser();
-    private final SchemaStore[] brokers = new SchemaStore[BROKERS];
+    private final SchemaRegistryStore[] brokers = new SchemaRegistryStore[BROKERS];
     private final Set<Integer> busy = new HashSet<>();
     private final List<AppendSchemaLogRequest> delayed = new ArrayList<>();
     private final Map<Integer, String> textsById = new HashMap<>();
@@ -65,7 +65,7 @@ class RegistrySimulationTest {
         IntStream.range(0, REQUESTS).forEach(request -> requestAtIdleBroker());
 
         log.compact();
-        SchemaRegistryImage loaded = new SchemaStore(log, log).current();
+        SchemaRegistryImage loaded = new SchemaRegistryStore(log, log).current();
         assertThat(kept).hasSizeGreaterThan(REQUESTS / 3).allSatisfy(version -> checkPresent(loaded, version));
         assertThat(loaded.highestId(".")).isGreaterThanOrEqualTo(Collections.max(textsById.keySet()));
         assertThat(loaded.allVersions().map(loaded::describe).map(RegistrySimulationTest::subjectAndText))
@@ -96,7 +96,7 @@ class RegistrySimulationTest {
         }
     }
 
-    private void request(SchemaStore store) {
+    private void request(SchemaRegistryStore store) {
         int kind = random.nextInt(10);
         SubjectName passing = SubjectName.parse("passing-" + random.nextInt(2));
         if (kind < 5) {
@@ -104,8 +104,8 @@ class RegistrySimulationTest {
         } else if (kind < 7) {
             register(store, passing);
         } else if (kind < 9) {
-            store.change(new SchemaDeletion(passing, SchemaDeletion.WHOLE_SUBJECT, false)::decide);
-            store.change(new SchemaDeletion(passing, SchemaDeletion.WHOLE_SUBJECT, true)::decide);
+            store.change(new SchemaDeletionRequest(passing, SchemaDeletionRequest.WHOLE_SUBJECT, false)::decide);
+            store.change(new SchemaDeletionRequest(passing, SchemaDeletionRequest.WHOLE_SUBJECT, true)::decide);
             deletionCount++;
         } else if (!kept.isEmpty()) {
             SchemaVersion acknowledged = kept.getLast();
@@ -113,9 +113,10 @@ class RegistrySimulationTest {
         }
     }
 
-    private SchemaVersion register(SchemaStore store, SubjectName subject) {
+    private SchemaVersion register(SchemaRegistryStore store, SubjectName subject) {
         String text = "{\"type\":\"string\",\"number\":" + random.nextInt(200) + "}";
-        SchemaRegistration registration = new SchemaRegistration(subject, SchemaDefinition.of("AVRO", text));
+        SchemaRegistrationRequest registration =
+                new SchemaRegistrationRequest(subject, SchemaDefinition.of("AVRO", text));
         SchemaVersion version = store.change(image -> registration.decide(image, parsed));
         assertThat(textsById.computeIfAbsent(version.id(), first -> text)).isEqualTo(text);
         return version;
@@ -127,7 +128,7 @@ class RegistrySimulationTest {
     }
 
     private void restart(int broker) {
-        brokers[broker] = new SchemaStore(new FaultyWay(), log);
+        brokers[broker] = new SchemaRegistryStore(new FaultyWay(), log);
     }
 
     private final class FaultyWay implements SchemaLog {

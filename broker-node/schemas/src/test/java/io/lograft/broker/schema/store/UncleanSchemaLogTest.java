@@ -3,8 +3,8 @@ package io.lograft.broker.schema.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.schema.registry.CachingSchemaParser;
-import io.lograft.broker.schema.registry.SchemaDeletion;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaDeletionRequest;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.model.SchemaDefinition;
@@ -18,7 +18,7 @@ class UncleanSchemaLogTest {
     private static final String MONEY = "{\"type\":\"fixed\",\"name\":\"Money\",\"size\":8}";
 
     private final ModelSchemaLog log = new ModelSchemaLog();
-    private final SchemaStore witness = new SchemaStore(log, log);
+    private final SchemaRegistryStore witness = new SchemaRegistryStore(log, log);
 
     @Test
     void aBrokerPutsBackTheSchemasThatItHasReadWithWhatTheyReferTo() {
@@ -34,7 +34,7 @@ class UncleanSchemaLogTest {
         log.electUncleanly(keptOffset);
         witness.follow();
 
-        SchemaRegistryImage after = new SchemaStore(log, log).current();
+        SchemaRegistryImage after = new SchemaRegistryStore(log, log).current();
         assertThat(after.versionCount()).isEqualTo(6);
         assertThat(before.toRecords()).allMatch(after::has);
     }
@@ -59,7 +59,7 @@ class UncleanSchemaLogTest {
         register(witness, "taken", "\"long\"");
 
         log.electUncleanly(0);
-        SchemaStore restarted = new SchemaStore(log, log);
+        SchemaRegistryStore restarted = new SchemaRegistryStore(log, log);
         SchemaVersion quick = register(restarted, "taken", "\"string\"");
         witness.follow();
 
@@ -74,21 +74,25 @@ class UncleanSchemaLogTest {
         log.electUncleanly(0);
         witness.follow();
 
-        delete(new SchemaStore(log, log), "lost");
+        delete(new SchemaRegistryStore(log, log), "lost");
         witness.follow();
 
         assertThat(witness.current().schemaCount()).isZero();
     }
 
     private static SchemaVersion register(
-            SchemaStore store, String subject, String text, SchemaReference... references) {
-        SchemaRegistration registration = new SchemaRegistration(
+            SchemaRegistryStore store, String subject, String text, SchemaReference... references) {
+        SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
                 SubjectName.parse(subject), SchemaDefinition.of("AVRO", text).withReferences(List.of(references)));
         return store.change(image -> registration.decide(image, new CachingSchemaParser()));
     }
 
-    private static void delete(SchemaStore store, String subject) {
-        store.change(new SchemaDeletion(SubjectName.parse(subject), SchemaDeletion.WHOLE_SUBJECT, false)::decide);
-        store.change(new SchemaDeletion(SubjectName.parse(subject), SchemaDeletion.WHOLE_SUBJECT, true)::decide);
+    private static void delete(SchemaRegistryStore store, String subject) {
+        store.change(
+                new SchemaDeletionRequest(SubjectName.parse(subject), SchemaDeletionRequest.WHOLE_SUBJECT, false)
+                        ::decide);
+        store.change(
+                new SchemaDeletionRequest(SubjectName.parse(subject), SchemaDeletionRequest.WHOLE_SUBJECT, true)
+                        ::decide);
     }
 }

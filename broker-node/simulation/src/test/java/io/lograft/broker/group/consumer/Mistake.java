@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
@@ -15,7 +16,6 @@ import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -121,7 +121,7 @@ enum Mistake {
         }
 
         @Override
-        public boolean mayRead(TopicId topic, TopicCatalog topics) {
+        public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
             return group.mayRead(topic, topics);
         }
 
@@ -183,7 +183,7 @@ enum Mistake {
         }
 
         @Override
-        public TopicCatalog topics() {
+        public GroupCoordinatorTopicView topics() {
             return context.topics();
         }
 

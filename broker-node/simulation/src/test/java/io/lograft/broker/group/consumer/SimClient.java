@@ -1,5 +1,6 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
@@ -9,7 +10,6 @@ import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
@@ -92,7 +92,7 @@ final class SimClient {
         coordinator.request(
                 new ConsumerHeartbeat(
                         SimGroup.GROUP,
-                        new MemberIdentity(id, instanceId, "client", "host"),
+                        new GroupMemberIdentity(id, instanceId, "client", "host"),
                         memberEpoch,
                         timeouts,
                         subscription,

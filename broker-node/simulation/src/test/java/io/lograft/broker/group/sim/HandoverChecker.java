@@ -3,7 +3,7 @@ package io.lograft.broker.group.sim;
 import io.lograft.client.core.group.GroupMemberEffect;
 import io.lograft.client.core.group.GroupMemberEvent;
 import io.lograft.client.core.group.GroupMemberStateMachine;
-import io.lograft.client.core.group.StartOffsetCommitCore;
+import io.lograft.client.core.group.InitialOffsetCommitCore;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class HandoverChecker implements GroupMemberStateMachine {
     }
 
     private void check(Handover handover, long nowMs) {
-        if (nowMs - handover.sinceMs() < StartOffsetCommitCore.WAIT_MS_MAX && memberEpoch() != NO_EPOCH) {
+        if (nowMs - handover.sinceMs() < InitialOffsetCommitCore.WAIT_MS_MAX && memberEpoch() != NO_EPOCH) {
             handover.partitions().stream()
                     .filter(partition -> !refused.contains(partition))
                     .forEach(partition -> process.reading().givenUp(process.name(), groupId, partition.partition()));

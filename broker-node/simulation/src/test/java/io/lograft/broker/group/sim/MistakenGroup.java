@@ -2,6 +2,7 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
@@ -23,7 +24,6 @@ import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupRequest.Sync;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -121,7 +121,7 @@ final class MistakenGroup implements Group {
     }
 
     @Override
-    public boolean mayRead(TopicId topic, TopicCatalog topics) {
+    public boolean mayRead(TopicId topic, GroupCoordinatorTopicView topics) {
         return group.mayRead(topic, topics);
     }
 
@@ -257,7 +257,7 @@ final class MistakenGroup implements Group {
         }
 
         @Override
-        public TopicCatalog topics() {
+        public GroupCoordinatorTopicView topics() {
             return context.topics();
         }
 

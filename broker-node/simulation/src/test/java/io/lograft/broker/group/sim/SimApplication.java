@@ -4,7 +4,7 @@ import io.lograft.client.core.fetch.LogStartOrEnd;
 import io.lograft.client.core.fetch.SeekTarget;
 import io.lograft.client.core.group.GroupMemberCore;
 import io.lograft.client.core.group.OffsetCommitEntry;
-import io.lograft.client.core.group.PendingAssignments;
+import io.lograft.client.core.group.PendingConsumerAssignments;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -92,11 +92,11 @@ final class SimApplication {
 
     // ---- partitions that come
 
-    void assign(Map<TopicPartition, PendingAssignments.Start> partitions) {
+    void assign(Map<TopicPartition, PendingConsumerAssignments.Start> partitions) {
         steps.add(() -> partitions.values().forEach(this::begin));
     }
 
-    private void begin(PendingAssignments.Start start) {
+    private void begin(PendingConsumerAssignments.Start start) {
         Reading reading = new Reading();
         readings.put(start.id(), reading);
         if (start.committed() != null) {

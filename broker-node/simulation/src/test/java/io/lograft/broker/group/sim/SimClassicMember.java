@@ -1,5 +1,6 @@
 package io.lograft.broker.group.sim;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.JoinedMember;
@@ -12,7 +13,6 @@ import io.lograft.broker.group.GroupRequest.Leave;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.ErrorCode;
@@ -116,7 +116,7 @@ final class SimClassicMember implements SimMember {
                 : place.timeouts().rebalanceMs() + 5_000;
         Join request = new Join(
                 place.groupId(),
-                new MemberIdentity(memberId, place.instanceId(), place.name(), "10.0.0.1"),
+                new GroupMemberIdentity(memberId, place.instanceId(), place.name(), "10.0.0.1"),
                 place.timeouts(),
                 "consumer",
                 protocols());

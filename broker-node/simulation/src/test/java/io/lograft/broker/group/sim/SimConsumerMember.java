@@ -1,11 +1,11 @@
 package io.lograft.broker.group.sim;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.MemberRef;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.ErrorCode;
@@ -105,7 +105,7 @@ final class SimConsumerMember implements SimMember {
         owned.forEach(partition -> held.add(SimTopic.partition(partition)));
         return new ConsumerHeartbeat(
                 place.groupId(),
-                new MemberIdentity(memberId(), place.instanceId(), place.name(), "10.0.0.1"),
+                new GroupMemberIdentity(memberId(), place.instanceId(), place.name(), "10.0.0.1"),
                 memberEpoch,
                 place.timeouts(),
                 new Subscription(place.preference() % 2 == 0 ? "uniform" : "range", topics, ""),

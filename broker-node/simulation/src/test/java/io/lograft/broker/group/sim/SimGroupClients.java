@@ -1,9 +1,9 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
-import io.lograft.broker.group.TopicCatalog;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import java.util.ArrayList;
@@ -117,7 +117,7 @@ public final class SimGroupClients {
     }
 
     /** The one topic that all groups read. */
-    public TopicCatalog catalog() {
+    public GroupCoordinatorTopicView catalog() {
         return topic;
     }
 

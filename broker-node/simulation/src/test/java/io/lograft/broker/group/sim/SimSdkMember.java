@@ -1,15 +1,15 @@
 package io.lograft.broker.group.sim;
 
+import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.CommitResult;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.MemberRef;
-import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.MemberSubscription;
-import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.group.ClassicGroupRequest;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
 import io.lograft.client.core.group.GroupMemberCore;
@@ -50,7 +50,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
     private final GroupMemberCore member;
     private final SimApplication application;
 
-    private ClusterView view = ClusterView.EMPTY;
+    private ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
     /** How many partitions this member knew when it began to read the topic. */
     private int firstCount;
 
@@ -93,10 +93,11 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
 
     // ---- metadata
 
-    private static ClusterView viewOf(int partitionCount) {
-        List<ClusterView.Partition> partitions = Collections.nCopies(partitionCount, new ClusterView.Partition(1, 0));
-        ClusterView.Topic topic = new ClusterView.Topic(SimTopic.NAME, SimTopic.ID, partitions);
-        return new ClusterView("simulated", partitionCount, 1, Map.of(), Map.of(SimTopic.NAME, topic));
+    private static ClientMetadataSnapshot viewOf(int partitionCount) {
+        List<ClientMetadataSnapshot.Partition> partitions =
+                Collections.nCopies(partitionCount, new ClientMetadataSnapshot.Partition(1, 0));
+        ClientMetadataSnapshot.Topic topic = new ClientMetadataSnapshot.Topic(SimTopic.NAME, SimTopic.ID, partitions);
+        return new ClientMetadataSnapshot("simulated", partitionCount, 1, Map.of(), Map.of(SimTopic.NAME, topic));
     }
 
     private void see() {
@@ -106,7 +107,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
     }
 
     @Override
-    public ClusterView view() {
+    public ClientMetadataSnapshot view() {
         return view;
     }
 
@@ -209,8 +210,8 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
 
     // ---- requests
 
-    private MemberIdentity identity(String memberId) {
-        return new MemberIdentity(memberId, place.instanceId(), place.name(), "10.0.0.1");
+    private GroupMemberIdentity identity(String memberId) {
+        return new GroupMemberIdentity(memberId, place.instanceId(), place.name(), "10.0.0.1");
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.broker.group.TopicCatalog;
+import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
 
 /** The one topic that all groups read. */
-record SimTopic(int partitionCount) implements TopicCatalog {
+record SimTopic(int partitionCount) implements GroupCoordinatorTopicView {
     static final TopicId ID = new TopicId(7, 7);
     static final String NAME = "orders";
 

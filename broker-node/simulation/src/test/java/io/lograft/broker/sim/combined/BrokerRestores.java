@@ -12,10 +12,10 @@ import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.backup.RestorePointWriter;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
-import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.CoordinatorOffsetRestorer;
 import io.lograft.broker.remote.restore.FormerClusterObjectCleaner;
+import io.lograft.broker.remote.restore.RestoreBucketLister;
 import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -83,7 +83,7 @@ final class BrokerRestores {
         RestoreContext context = new RestoreContext(
                 session::image,
                 session::submit,
-                BucketReader.retrying(
+                RestoreBucketLister.retrying(
                         run.mistake().forRestores(store, run.objects()), RestoreContext.pauses(loop, work)),
                 loop,
                 work,

@@ -1,6 +1,6 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -35,9 +35,9 @@ final class ClusterLoss {
 
     /** The index of the cluster's newest metadata in the bucket. Empty if it has none, and so cannot be restored. */
     static OptionalLong savedIndex(CombinedCluster cluster) {
-        return cluster.run().keys(BackupKeys.METADATA.prefix(cluster.clusterId())).stream()
-                .flatMap(key -> BackupKeys.parse(key).stream())
-                .mapToLong(BackupKeys.Version::order)
+        return cluster.run().keys(BackupObjectKeys.METADATA.prefix(cluster.clusterId())).stream()
+                .flatMap(key -> BackupObjectKeys.parse(key).stream())
+                .mapToLong(BackupObjectKeys.Version::order)
                 .max();
     }
 
@@ -166,7 +166,7 @@ final class ClusterLoss {
         if (fresh.image().remote().takenOver().isEmpty()) {
             return Optional.empty();
         }
-        List<String> left = run.keys(BackupKeys.ofCluster(lost.clusterId()));
+        List<String> left = run.keys(BackupObjectKeys.ofCluster(lost.clusterId()));
         if (left.isEmpty()) {
             run.tally().count(Tally.Event.TAKEN_OVER_AND_SWEPT);
             return Optional.empty();

@@ -10,9 +10,9 @@ import io.lograft.broker.app.OffsetBackupCollector;
 import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.cluster.BrokerProducerIdAllocator;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.cluster.ClusterTaskRunner;
-import io.lograft.broker.cluster.ProducerIdBlockAllocator;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
@@ -23,7 +23,7 @@ import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.group.service.GroupCoordinatorService;
 import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.metrics.BrokerMetrics;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
@@ -44,17 +44,17 @@ import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.service.ProduceBatchDispatcher;
-import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.TopicAdminService;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchOffsetValidator;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
 import io.lograft.broker.transaction.TransactionSettings;
@@ -98,8 +98,8 @@ final class CombinedBroker {
     private final RemoteLogScheduler uploads;
     private final ProduceBatchDispatcher.Environment intakes;
     private final LeaderOffsetLookup offsets;
-    private final PartitionReader reader;
-    private final ProducerIdBlockAllocator producerIds;
+    private final PartitionFetchCursorFactory reader;
+    private final BrokerProducerIdAllocator producerIds;
     private final EventLoopGroup loops;
     private final GroupCoordinatorRuntime groupCoordinators;
     private final GroupCoordinatorService groups;
@@ -133,14 +133,14 @@ final class CombinedBroker {
         intakes = new ProduceBatchDispatcher.Environment(member.registry(), facts, loops);
         offsets =
                 new LeaderOffsetLookup(member.registry(), facts, barrier, partition -> process::serve, remote.times());
-        reader = new PartitionReader(
+        reader = new PartitionFetchCursorFactory(
                 member.registry(),
                 facts,
                 new FetchOffsetValidator(facts, barrier),
                 offsets,
                 remote,
-                ReadBuffers.unpooled());
-        producerIds = new ProducerIdBlockAllocator(process.brokerId(), session);
+                FetchBufferPool.unpooled());
+        producerIds = new BrokerProducerIdAllocator(process.brokerId(), session);
         groupCoordinators = groupCoordinators();
         groups = new GroupCoordinatorService(groupCoordinators, topic(InternalTopic.OFFSETS), barrier);
         transactionCoordinators = transactionCoordinators();
@@ -275,8 +275,8 @@ final class CombinedBroker {
                         loops));
     }
 
-    private SettingSources settings() {
-        return new SettingSources(process.brokerId(), Map.of());
+    private EffectiveSettingResolver settings() {
+        return new EffectiveSettingResolver(process.brokerId(), Map.of());
     }
 
     private DeadLetterTopicProvisioner deadLetterTopics() {
@@ -315,7 +315,7 @@ final class CombinedBroker {
             PartitionId partition,
             int leaderEpoch,
             ByteBuffer bytes,
-            Optional<TransactionalWrite.Records> transaction) {
+            Optional<TransactionalBatchInfo.Records> transaction) {
         CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
         ProduceBatchDispatcher.Batch batch = new ProduceBatchDispatcher.Batch(
                 partition,

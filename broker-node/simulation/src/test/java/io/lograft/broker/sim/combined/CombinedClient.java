@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.remote.restore.RestoreFailures;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.service.read.FetchStartPosition;
@@ -141,7 +141,7 @@ final class CombinedClient {
     void produce(
             List<Write> batch,
             BatchOptions options,
-            Optional<TransactionalWrite.Records> transaction,
+            Optional<TransactionalBatchInfo.Records> transaction,
             Consumer<Boolean> answer) {
         Incarnation partition = batch.getFirst().partition;
         if (!cluster.has(partition)) {

@@ -6,9 +6,9 @@ import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.SimTenant;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -105,7 +105,7 @@ final class CombinedCluster implements SimTenant {
                         .isPresent())
                 .toList();
         if (!stranded.isEmpty()) {
-            administer(new MetadataCommand.ElectLeaders(stranded, ElectionKind.UNCLEAN));
+            administer(new MetadataCommand.ElectLeaders(stranded, PartitionElectionKind.UNCLEAN));
         }
     }
 

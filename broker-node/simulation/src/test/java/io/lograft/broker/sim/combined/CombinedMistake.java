@@ -10,7 +10,7 @@ import io.lograft.broker.remote.point.RestorePointBuilder;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -63,7 +63,7 @@ enum CombinedMistake {
             return;
         }
         ClusterImage image = process.member().session().image();
-        for (PartitionRuntime replica : process.member().registry().all()) {
+        for (ReplicaRuntime replica : process.member().registry().all()) {
             int epoch = image.hostedPartition(replica.id())
                     .map(PartitionImage::leaderEpoch)
                     .orElse(-1);

@@ -1,10 +1,10 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.service.read.FetchBufferPool;
 import io.lograft.broker.service.read.FetchStartPosition;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadBuffers;
-import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.PartitionFetchCursor;
+import io.lograft.broker.service.read.PartitionFetchCursorFactory;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ record Fetched(
 
     /** Waits for the verdict and for a download, but not for new records. */
     static CompletableFuture<Fetched> by(
-            PartitionReader reader, PartitionId partition, FetchStartPosition start, Executor loop) {
+            PartitionFetchCursorFactory reader, PartitionId partition, FetchStartPosition start, Executor loop) {
         Read read = new Read(start);
         read.cursor = reader.open(partition, start, loop, read::proceed);
         read.proceed();
@@ -38,7 +38,7 @@ record Fetched(
     private static final class Read {
         private final FetchStartPosition start;
         private final CompletableFuture<Fetched> answer = new CompletableFuture<>();
-        private ReadCursor cursor;
+        private PartitionFetchCursor cursor;
         private long nextOffset;
         private int lastEpoch;
 
@@ -66,8 +66,8 @@ record Fetched(
         }
 
         private List<SeenRecord> read() {
-            try (ReadBuffers.Loan loan = ReadBuffers.unpooled().loan()) {
-                ReadCursor.Batches batches = cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan);
+            try (FetchBufferPool.Loan loan = FetchBufferPool.unpooled().loan()) {
+                PartitionFetchCursor.Batches batches = cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan);
                 List<SeenRecord> records = SeenRecord.in(batches.slices(), header -> {
                     nextOffset = header.nextOffset();
                     lastEpoch = header.leaderEpoch();

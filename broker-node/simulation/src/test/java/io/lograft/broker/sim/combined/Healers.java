@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.grpc.BindableService;
 import io.lograft.broker.balance.BalanceEffect;
 import io.lograft.broker.balance.BalanceSettings;
-import io.lograft.broker.balance.BrokerReport;
+import io.lograft.broker.balance.BrokerLoadReport;
 import io.lograft.broker.balance.runtime.BalancerPort;
 import io.lograft.broker.balance.runtime.BalancerRuntime;
 import io.lograft.broker.sim.SimProcess;
@@ -85,11 +85,12 @@ final class Healers implements CombinedPart {
         }
 
         @Override
-        public CompletableFuture<BrokerReport> report(BrokerId broker) {
-            List<BrokerReport.Disk> disks = cluster.image().broker(broker).orElseThrow().directories().usable().stream()
-                    .map(id -> new BrokerReport.Disk(id, DISK_BYTES, DISK_BYTES, Map.of()))
-                    .toList();
-            return completedFuture(new BrokerReport(disks, Map.of(), false));
+        public CompletableFuture<BrokerLoadReport> report(BrokerId broker) {
+            List<BrokerLoadReport.Disk> disks =
+                    cluster.image().broker(broker).orElseThrow().directories().usable().stream()
+                            .map(id -> new BrokerLoadReport.Disk(id, DISK_BYTES, DISK_BYTES, Map.of()))
+                            .toList();
+            return completedFuture(new BrokerLoadReport(disks, Map.of(), false));
         }
 
         @Override

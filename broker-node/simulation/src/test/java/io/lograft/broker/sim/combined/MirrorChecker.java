@@ -2,8 +2,8 @@ package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.service.read.FetchStartPosition;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimulationFailure;
@@ -159,7 +159,8 @@ final class MirrorChecker {
     private void checkQueue(PartitionId input, boolean isPromoted) {
         client.<QueueAdminResult>toLeader(
                 input,
-                (broker, at) -> broker.queues().command(source.queue, input, new QueueAdminCommand.Describe()),
+                (broker, at) ->
+                        broker.queues().command(source.queue, input, new QueuePartitionAdminOperation.Describe()),
                 reply -> {
                     if (reply.filter(report -> !report.error().isRetriable()).isEmpty()) {
                         cluster.after(200, () -> checkQueue(input, isPromoted));

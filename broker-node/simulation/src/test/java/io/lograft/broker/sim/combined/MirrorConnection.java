@@ -5,7 +5,7 @@ import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.MirrorFetchResult;
 import io.lograft.broker.mirror.MirrorPartitionCore;
 import io.lograft.broker.mirror.ModelSource;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.TopicPartition;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A broker's connection to a {@link MirrorSource}. A request arrives even if its sender has died since, and answers get lost. */
-final class MirrorConnection implements SourceCluster {
+final class MirrorConnection implements SourceClusterClient {
     private static final double LOSS_CHANCE = 0.01;
     private static final double THROTTLE_CHANCE = 0.05;
 

@@ -5,14 +5,14 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorLoop;
-import io.lograft.broker.mirror.runtime.MirrorMetadataClient;
-import io.lograft.broker.mirror.runtime.MirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.mirror.runtime.MirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
+import io.lograft.broker.mirror.runtime.MirrorTargetMetadataClient;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.read.FetchBatchSource;
 import io.lograft.broker.sim.SimProcess;
@@ -41,7 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The product's {@link MirrorRuntime} in one process. Its calls to other brokers go through memory, but for those about queues. */
-final class MirrorHost implements MirrorPeers {
+final class MirrorHost implements MirrorTargetClusterClient {
     private static final long TURN_MS = 40;
     private static final long ANSWER_MS = 2_000;
     private static final MirrorContext.Settings SETTINGS = new MirrorContext.Settings(
@@ -70,7 +70,7 @@ final class MirrorHost implements MirrorPeers {
         this.runtime = MirrorRuntime.withoutThreads(
                 new MirrorContext(
                         address -> part.connect(),
-                        new MirrorMetadataClient(new State(process.brokerId(), session), this::submit),
+                        new MirrorTargetMetadataClient(new State(process.brokerId(), session), this::submit),
                         new MirrorTargetLogs(process.member().registry(), FetchBatchSource.LOCAL),
                         this,
                         null,
@@ -129,7 +129,7 @@ final class MirrorHost implements MirrorPeers {
     }
 
     @Override
-    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceCluster.Position> offsets) {
+    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets) {
         GroupRequest.CommitOffsets request = new GroupRequest.CommitOffsets(
                 group,
                 GroupRequest.MemberRef.OUTSIDER,
@@ -160,7 +160,7 @@ final class MirrorHost implements MirrorPeers {
         return overGrpc().resetQueue(queue, starts);
     }
 
-    private MirrorPeers overGrpc() {
+    private MirrorTargetClusterClient overGrpc() {
         return new GrpcMirrorPeers(
                 broker.groups(), broker.queues(), broker.process().member().peers());
     }

@@ -3,7 +3,7 @@ package io.lograft.broker.sim.combined;
 import io.grpc.BindableService;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.mirror.MirrorFailures;
-import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -50,7 +50,7 @@ final class Mirroring implements CombinedPart {
         return List.of();
     }
 
-    SourceCluster connect() {
+    SourceClusterClient connect() {
         return new MirrorConnection(cluster, source);
     }
 

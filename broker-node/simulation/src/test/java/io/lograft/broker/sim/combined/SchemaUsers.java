@@ -8,7 +8,7 @@ import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
-import io.lograft.broker.schema.registry.SchemaRegistration;
+import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
 import io.lograft.broker.schema.registry.SchemaRegistryWriteResult;
 import io.lograft.broker.schema.registry.SubjectName;
@@ -76,8 +76,8 @@ final class SchemaUsers implements CombinedPart {
     private void register() {
         String name = "s" + givenIds.size();
         String text = "{\"type\":\"fixed\",\"name\":\"" + name + "\",\"size\":1}";
-        SchemaRegistration registration =
-                new SchemaRegistration(SubjectName.parse(name), new SchemaDefinition("AVRO", text, List.of(), "", ""));
+        SchemaRegistrationRequest registration = new SchemaRegistrationRequest(
+                SubjectName.parse(name), new SchemaDefinition("AVRO", text, List.of(), "", ""));
         int id = change(cluster, image -> registration.decide(image, parsed)).id();
         run.tally().count(Tally.Event.SCHEMA_REGISTERED);
         if (!givenIds.add(id)) {

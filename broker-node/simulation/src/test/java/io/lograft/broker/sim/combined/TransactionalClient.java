@@ -1,10 +1,10 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
-import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.participant.TransactionalBatchInfo;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
@@ -29,7 +29,7 @@ final class TransactionalClient {
     private final TransactionProtocolVersion flow;
     private final Map<PartitionId, Integer> sequences = new HashMap<>();
     /** Null while it has to start again. */
-    private ProducerEpoch producer;
+    private TransactionalProducerIdAndEpoch producer;
     /** A copy of a request may still be under way. The classic flow would take it for one of the next transaction. */
     private boolean hasRepeated;
 
@@ -52,14 +52,14 @@ final class TransactionalClient {
         }
         int timeoutMs = world.between(3_000, 10_000);
         ask("init", (broker, at) -> broker.transactions().init(id, timeoutMs, Optional.empty()), reply -> {
-            if (reply instanceof TransactionReply.Granted(ProducerEpoch granted)) {
+            if (reply instanceof TransactionReply.Granted(TransactionalProducerIdAndEpoch granted)) {
                 continueAs(granted);
             }
             cluster.after(world.between(0, 50), () -> whenReady(next));
         });
     }
 
-    private void continueAs(ProducerEpoch next) {
+    private void continueAs(TransactionalProducerIdAndEpoch next) {
         producer = next;
         sequences.clear();
         hasRepeated = false;
@@ -90,7 +90,7 @@ final class TransactionalClient {
     /** One transaction. A step that fails ends it, and the next step is not taken. */
     final class Open {
         private final Fate fate = new Fate(cluster.number() + "/" + id + "/" + ++count);
-        private final ProducerEpoch writer = producer;
+        private final TransactionalProducerIdAndEpoch writer = producer;
         private final Consumer<Fate> ended;
 
         private Open(Consumer<Fate> ended) {
@@ -112,7 +112,7 @@ final class TransactionalClient {
                     () -> client.produce(
                             batch,
                             options,
-                            Optional.of(new TransactionalWrite.Records(id, flow)),
+                            Optional.of(new TransactionalBatchInfo.Records(id, flow)),
                             isAcknowledged -> continueIf(isAcknowledged, next)));
         }
 
@@ -169,7 +169,7 @@ final class TransactionalClient {
                             ? new CompletableFuture<>()
                             : broker.transactions().end(id, writer, outcome, flow, at.connection()),
                     reply -> {
-                        if (!(reply instanceof TransactionReply.Granted(ProducerEpoch next))) {
+                        if (!(reply instanceof TransactionReply.Granted(TransactionalProducerIdAndEpoch next))) {
                             abandon();
                             return;
                         }

@@ -5,16 +5,16 @@ import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
-import io.lograft.broker.queue.QueueAdminCommand;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueOffsetRange;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.runtime.BrokerQueueService;
 import io.lograft.broker.queue.runtime.QueueSettingsResolver;
+import io.lograft.broker.queue.service.BrokerQueueWorkerSession;
 import io.lograft.broker.queue.service.QueueExistenceChecker;
-import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.broker.sim.SimCluster;
@@ -83,7 +83,7 @@ public final class SimQueueHost {
         return queues.peerService();
     }
 
-    CompletableFuture<QueueAdminResult> command(PartitionId partition, QueueAdminCommand command) {
+    CompletableFuture<QueueAdminResult> command(PartitionId partition, QueuePartitionAdminOperation command) {
         return queues.command(SimQueues.QUEUE, partition, command);
     }
 
@@ -93,7 +93,7 @@ public final class SimQueueHost {
         final QueueWorkerKind kind;
         final PartitionId partition;
         private final QueueChecker checker = cluster.queues().orElseThrow().checker();
-        private final QueueWorker real;
+        private final BrokerQueueWorkerSession real;
         private boolean isClosed;
 
         Session(String member, QueueWorkerKind kind, PartitionId partition) {
@@ -104,7 +104,7 @@ public final class SimQueueHost {
                     SimQueues.QUEUE,
                     mutation == Mutation.LEASE_HOLDER_NOT_CHECKED ? "any" : member,
                     mutation == Mutation.KAFKA_WORKER_TAKEN_FOR_NATIVE ? QueueWorkerKind.NATIVE : kind,
-                    QueueWorker.Listener.NONE);
+                    BrokerQueueWorkerSession.Listener.NONE);
         }
 
         CompletableFuture<List<PartitionId>> awaitWork(long waitMs) {

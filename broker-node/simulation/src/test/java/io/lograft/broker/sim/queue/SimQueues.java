@@ -1,8 +1,8 @@
 package io.lograft.broker.sim.queue;
 
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.queue.QueueAdminCommand;
-import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimBatch;
 import io.lograft.broker.sim.SimClientLink;
@@ -54,7 +54,7 @@ public final class SimQueues {
     private final Map<String, List<QueuedRecord>> sent = new HashMap<>();
 
     private final Map<PartitionId, List<SimQueueWorker>> workers = new TreeMap<>();
-    private final Map<PartitionId, QueueStatus> statuses = new HashMap<>();
+    private final Map<PartitionId, QueuePartitionStatus> statuses = new HashMap<>();
     private boolean hasStuckKey;
     private boolean isMended;
 
@@ -166,11 +166,11 @@ public final class SimQueues {
     // ---- the operator
 
     private void watch(PartitionId partition, SimClientLink link) {
-        QueueAdminCommand command = isMended
-                ? new QueueAdminCommand.Retry(Optional.empty())
+        QueuePartitionAdminOperation command = isMended
+                ? new QueuePartitionAdminOperation.Retry(Optional.empty())
                 : world.chance(0.5)
-                        ? new QueueAdminCommand.Describe()
-                        : new QueueAdminCommand.Explain(Optional.empty());
+                        ? new QueuePartitionAdminOperation.Describe()
+                        : new QueuePartitionAdminOperation.Explain(Optional.empty());
         link.send(at -> at.process().queues().command(partition, command), answer -> {
             world.trace(() -> "the queue on " + cluster.nameOf(partition) + ": "
                     + answer.map(told -> told.message() + told.status()));
@@ -196,7 +196,7 @@ public final class SimQueues {
     /** What is still open, if the partitions are at rest. */
     public Optional<SimulationFailure> unrest() {
         for (PartitionId partition : cluster.userPartitions()) {
-            QueueStatus status = statuses.getOrDefault(partition, QueueStatus.NOT_STARTED);
+            QueuePartitionStatus status = statuses.getOrDefault(partition, QueuePartitionStatus.NOT_STARTED);
             long stuckCount = hasStuckKey ? checker.unfinishedCount(partition, this::isStuck) : 0;
             if (status.endOffset() < cluster.checker().committedEnd(partition)
                     || status.lag() > Math.min(stuckCount, status.waiting() + status.behind())) {

@@ -18,15 +18,15 @@ import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.util.Map;
 import java.util.Optional;
 
 /** Remote storage in one run: its settings, the troubles of its store, and an operator who turns it off and on. */
 public final class SimTiering {
-    private static final String ENABLE = RemoteSettingTable.REMOTE_STORAGE.topicKey();
-    private static final String COPY_DISABLE = RemoteSettingTable.REMOTE_COPY_DISABLED.topicKey();
-    private static final String DELETE_ON_DISABLE = RemoteSettingTable.REMOTE_DELETE_ON_DISABLE.topicKey();
+    private static final String ENABLE = RemoteStorageSettingTable.REMOTE_STORAGE.topicKey();
+    private static final String COPY_DISABLE = RemoteStorageSettingTable.REMOTE_COPY_DISABLED.topicKey();
+    private static final String DELETE_ON_DISABLE = RemoteStorageSettingTable.REMOTE_DELETE_ON_DISABLE.topicKey();
     private static final Map<String, String> ON = Map.of(ENABLE, "true", COPY_DISABLE, "false");
     private static final long CACHE_BYTES = 4 << 20;
 
@@ -71,9 +71,9 @@ public final class SimTiering {
         return Map.of(
                 ENABLE,
                 Boolean.toString(!cluster.changesSettings() || world.chance(0.5)),
-                RemoteSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey(),
+                RemoteStorageSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey(),
                 Integer.toString(uploadIntervalMs),
-                RemoteSettingTable.LOCAL_RETENTION_BYTES.topicKey(),
+                RemoteStorageSettingTable.LOCAL_RETENTION_BYTES.topicKey(),
                 Integer.toString(localBytes));
     }
 

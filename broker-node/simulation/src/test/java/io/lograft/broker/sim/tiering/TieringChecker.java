@@ -3,7 +3,7 @@ package io.lograft.broker.sim.tiering;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TierConfig;
-import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
@@ -12,7 +12,7 @@ import io.lograft.broker.remote.format.RemoteObjectTrailer;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.broker.replica.ReplicaEffect;
-import io.lograft.broker.replica.runtime.RemoteLogSpec;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
 import io.lograft.broker.sim.KeyedRecord;
 import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.broker.sim.SimBatch;
@@ -141,7 +141,7 @@ public final class TieringChecker {
 
     public void localStartMoves(ReplicaWatch replica, long offset) {
         Tier tier = tier(replica.partition());
-        RemoteLogSpec known = replica.runtime().remote().spec();
+        RemoteLogConfigAndRange known = replica.runtime().remote().spec();
         boolean isOrdinary =
                 cluster.compacts() || (known.config().mode() != TierConfig.Mode.COPY && !known.hasManifest());
         if (isOrdinary && replica.core().isLeader()) {
@@ -350,7 +350,7 @@ public final class TieringChecker {
             }
             long keptBytes = log.retained().stream()
                     .skip(1)
-                    .mapToLong(RetainedSegment::sizeBytes)
+                    .mapToLong(SegmentRetentionInfo::sizeBytes)
                     .sum();
             if (!cluster.compacts() && keptBytes >= localBytes) {
                 return Optional.of(Invariant.ONLY_THE_LOCAL_PART.broken(

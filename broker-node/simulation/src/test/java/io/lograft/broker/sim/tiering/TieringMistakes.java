@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.tiering;
 
-import io.lograft.broker.log.retention.LeaderLogSnapshot;
-import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.retention.LogSnapshotForUpload;
+import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Traces the steps of one leader's {@link RemoteLog}, and plants the deliberate mistakes of uploads at its edges. */
+/**
+ * Traces the steps of one leader's {@link RemoteLogStateMachine}, and plants the deliberate mistakes of uploads at its
+ * edges.
+ */
 final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, RemoteLogEffect> {
     private final SimCluster cluster;
     private final SimProcess process;
@@ -69,15 +72,15 @@ final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, R
     }
 
     /** The newest segment also counts the bytes of the local segments that are uploaded. */
-    private static List<RetainedSegment> withUploadedBytes(RemoteLogEvent.Tick look) {
-        List<RetainedSegment> segments = new ArrayList<>(look.log().segments());
-        RetainedSegment last = segments.removeLast();
+    private static List<SegmentRetentionInfo> withUploadedBytes(RemoteLogEvent.Tick look) {
+        List<SegmentRetentionInfo> segments = new ArrayList<>(look.log().segments());
+        SegmentRetentionInfo last = segments.removeLast();
         long uploadedBytes = segments.stream()
                 .filter(segment ->
                         segment.nextOffset() <= look.pointer().extent().endOffset())
-                .mapToLong(RetainedSegment::sizeBytes)
+                .mapToLong(SegmentRetentionInfo::sizeBytes)
                 .sum();
-        segments.add(new RetainedSegment(
+        segments.add(new SegmentRetentionInfo(
                 last.baseOffset(),
                 last.nextOffset(),
                 last.sizeBytes() + uploadedBytes,
@@ -86,10 +89,11 @@ final class TieringMistakes implements StateMachineInterceptor<RemoteLogEvent, R
         return segments;
     }
 
-    private static RemoteLogEvent changed(RemoteLogEvent.Tick look, long stableOffset, List<RetainedSegment> segments) {
-        LeaderLogSnapshot log = look.log();
+    private static RemoteLogEvent changed(
+            RemoteLogEvent.Tick look, long stableOffset, List<SegmentRetentionInfo> segments) {
+        LogSnapshotForUpload log = look.log();
         return new RemoteLogEvent.Tick(
-                new LeaderLogSnapshot(
+                new LogSnapshotForUpload(
                         log.startOffset(),
                         stableOffset,
                         log.highWatermark(),

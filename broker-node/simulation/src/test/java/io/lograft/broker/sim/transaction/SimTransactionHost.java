@@ -11,12 +11,12 @@ import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.group.service.GroupCoordinatorService;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionRequest;
 import io.lograft.broker.participant.TransactionalIdOverview;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.sim.Mutation;
 import io.lograft.broker.sim.SimCluster;
 import io.lograft.broker.sim.SimProcess;
@@ -131,7 +131,8 @@ public final class SimTransactionHost {
 
     // ---- producers
 
-    CompletableFuture<TransactionReply> init(String id, int timeoutMs, Optional<ProducerEpoch> present) {
+    CompletableFuture<TransactionReply> init(
+            String id, int timeoutMs, Optional<TransactionalProducerIdAndEpoch> present) {
         int inForceMs = mutation == Mutation.TRANSACTIONS_NEVER_TIME_OUT
                 ? (int) TransactionSettings.DEFAULT.timeoutMsMax()
                 : timeoutMs;
@@ -147,12 +148,19 @@ public final class SimTransactionHost {
     }
 
     CompletableFuture<TransactionReply> add(
-            String id, ProducerEpoch producer, List<TransactionParticipant> participants, long connection) {
+            String id,
+            TransactionalProducerIdAndEpoch producer,
+            List<TransactionParticipant> participants,
+            long connection) {
         return transactions.add(id, producer, participants, connection);
     }
 
     CompletableFuture<TransactionReply> end(
-            String id, ProducerEpoch producer, Outcome outcome, TransactionProtocolVersion flow, long connection) {
+            String id,
+            TransactionalProducerIdAndEpoch producer,
+            Outcome outcome,
+            TransactionProtocolVersion flow,
+            long connection) {
         long seen = mutation == Mutation.CONNECTIONS_NOT_COMPARED ? TransactionRequest.NO_CONNECTION : connection;
         return transactions
                 .end(id, producer, outcome, flow, seen)
@@ -164,7 +172,10 @@ public final class SimTransactionHost {
     }
 
     CompletableFuture<GroupReply> commitOffsets(
-            String id, ProducerEpoch producer, TransactionProtocolVersion flow, GroupRequest.CommitOffsets commit) {
+            String id,
+            TransactionalProducerIdAndEpoch producer,
+            TransactionProtocolVersion flow,
+            GroupRequest.CommitOffsets commit) {
         if (mutation == Mutation.OFFSETS_COMMITTED_AT_ONCE) {
             return groups.handle(commit, new CompletableFuture<>());
         }
@@ -188,7 +199,7 @@ public final class SimTransactionHost {
         return transactions.abort(id);
     }
 
-    CompletableFuture<TransactionReply> abortAt(PartitionId partition, ProducerEpoch producer) {
+    CompletableFuture<TransactionReply> abortAt(PartitionId partition, TransactionalProducerIdAndEpoch producer) {
         return transactions.abortAt(partition, producer);
     }
 }

@@ -2,10 +2,10 @@ package io.lograft.broker.sim.transaction;
 
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.KeyedRecord;
 import io.lograft.broker.sim.Mutation;
@@ -51,7 +51,7 @@ final class SimTransactionalProducer {
     private final Map<PartitionId, SimClientLink> leaders = new HashMap<>();
     private final Map<PartitionId, Integer> sequences = new HashMap<>();
     /** Null until the first Init is answered. */
-    private ProducerEpoch producer;
+    private TransactionalProducerIdAndEpoch producer;
     /** An Add of this epoch may still be under way. In the classic flow it would begin another transaction. */
     private boolean hasStrayAdd;
 
@@ -81,9 +81,9 @@ final class SimTransactionalProducer {
         return isGone;
     }
 
-    private void init(Optional<ProducerEpoch> present, Runnable granted) {
+    private void init(Optional<TransactionalProducerIdAndEpoch> present, Runnable granted) {
         ask("init " + present, at -> at.host().init(id.name(), timeoutMs, present), (reply, isRepeated) -> {
-            if (reply instanceof TransactionReply.Granted(ProducerEpoch next)) {
+            if (reply instanceof TransactionReply.Granted(TransactionalProducerIdAndEpoch next)) {
                 granted.run();
                 continueAs(next);
             } else {
@@ -96,7 +96,7 @@ final class SimTransactionalProducer {
         init(Optional.of(producer), () -> {});
     }
 
-    private void continueAs(ProducerEpoch next) {
+    private void continueAs(TransactionalProducerIdAndEpoch next) {
         producer = next;
         sequences.clear();
         hasStrayAdd = false;
@@ -149,7 +149,7 @@ final class SimTransactionalProducer {
     /** One transaction. */
     private final class Running {
         private final SimTransaction transaction = checker.begin(id.name());
-        private final ProducerEpoch writer = producer;
+        private final TransactionalProducerIdAndEpoch writer = producer;
         private final List<PartitionId> partitions = new ArrayList<>();
         private int unanswered;
         /** A write may still be under way, which the classic flow would take for one of the next transaction. */
@@ -343,7 +343,7 @@ final class SimTransactionalProducer {
         }
 
         private void ended(TransactionReply reply) {
-            if (!(reply instanceof TransactionReply.Granted(ProducerEpoch next))) {
+            if (!(reply instanceof TransactionReply.Granted(TransactionalProducerIdAndEpoch next))) {
                 renew();
             } else if (flow == TransactionProtocolVersion.V2) {
                 continueAs(next);

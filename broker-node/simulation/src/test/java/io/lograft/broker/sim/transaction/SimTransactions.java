@@ -5,8 +5,8 @@ import io.grpc.Metadata;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupReply;
-import io.lograft.broker.participant.ProducerEpoch;
 import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalProducerIdAndEpoch;
 import io.lograft.broker.participant.TransactionalProducerIds;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.ReplicaWatch;
@@ -116,7 +116,7 @@ public final class SimTransactions {
         Id id = producers.keySet().iterator().next();
         cluster.await("a coordinator", () -> leaderOf(id.coordinator()).isPresent());
         ReplicaWatch leader = leaderOf(id.coordinator()).orElseThrow();
-        ProducerEpoch old = new ProducerEpoch(
+        TransactionalProducerIdAndEpoch old = new TransactionalProducerIdAndEpoch(
                 TransactionalProducerIds.of(id.coordinator().partition(), cluster.freshClient()),
                 (short) (Short.MAX_VALUE - world.between(1, 25)));
         List<ProduceOutcome> answers = new ArrayList<>();
@@ -228,7 +228,7 @@ public final class SimTransactions {
             PartitionId partition = anyOf(cluster.userPartitions());
             leaderOf(partition).stream()
                     .flatMap(leader -> leader.log().real().openTransactions().stream())
-                    .map(open -> new ProducerEpoch(open.producerId(), open.epoch()))
+                    .map(open -> new TransactionalProducerIdAndEpoch(open.producerId(), open.epoch()))
                     .findFirst()
                     .ifPresent(open -> operate(partition, open, at -> at.host().abortAt(partition, open)));
         }

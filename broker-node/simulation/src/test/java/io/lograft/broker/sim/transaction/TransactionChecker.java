@@ -1,7 +1,7 @@
 package io.lograft.broker.sim.transaction;
 
-import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.ReadCommittedResult;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.cache.ReadCache;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -133,7 +133,7 @@ public final class TransactionChecker {
         long stableOffset = replica.runtime().view().lastStableOffset();
         long offset = replica.log().real().logStartOffset();
         while (!isSuspended && offset < stableOffset) {
-            CommittedRead read = readCommitted(replica, offset, stableOffset);
+            ReadCommittedResult read = readCommitted(replica, offset, stableOffset);
             if (!(read.read() instanceof LogReadResult.Batches found) || found.sizeBytes() == 0) {
                 // The last stable offset lies within a batch, where the log starts.
                 return;
@@ -147,7 +147,7 @@ public final class TransactionChecker {
         }
     }
 
-    private static CommittedRead readCommitted(ReplicaWatch replica, long offset, long stableOffset) {
+    private static ReadCommittedResult readCommitted(ReplicaWatch replica, long offset, long stableOffset) {
         try {
             return replica.log().real().readCommitted(offset, READ_LIMIT, stableOffset, ReadCache.unshared());
         } catch (IOException failed) {

@@ -3,7 +3,7 @@ package io.lograft.broker.schema.format.avro;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ final class AvroBinaryReader {
         }
         int left = reader.size - reader.in.getTotalBytesRead();
         if (left > 0) {
-            throw new DecodeException(left + " bytes are left after the last field");
+            throw new PayloadDecodeException(left + " bytes are left after the last field");
         }
     }
 
@@ -57,18 +57,19 @@ final class AvroBinaryReader {
         try {
             value(schema, depth);
         } catch (InvalidProtocolBufferException cut) {
-            throw new DecodeException("it is cut off or malformed near byte " + in.getTotalBytesRead()).within(name);
-        } catch (DecodeException misfit) {
+            throw new PayloadDecodeException("it is cut off or malformed near byte " + in.getTotalBytesRead())
+                    .within(name);
+        } catch (PayloadDecodeException misfit) {
             throw misfit.within(name);
         }
     }
 
     private void value(Schema schema, int depth) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw new DecodeException("it is nested more than " + DEPTH_MAX + " levels deep");
+            throw new PayloadDecodeException("it is nested more than " + DEPTH_MAX + " levels deep");
         }
         if (--valuesLeft < 0) {
-            throw new DecodeException("it counts far more values than its " + size + " bytes can hold");
+            throw new PayloadDecodeException("it counts far more values than its " + size + " bytes can hold");
         }
         switch (schema.getType()) {
             case RECORD -> {
@@ -141,14 +142,14 @@ final class AvroBinaryReader {
         String text = new String(bytes, StandardCharsets.UTF_8);
         // Malformed bytes become the replacement character, which valid text seldom has.
         if (text.indexOf(0xFFFD) >= 0 && !ByteString.copyFrom(bytes).isValidUtf8()) {
-            throw new DecodeException("a string is not UTF-8 text");
+            throw new PayloadDecodeException("a string is not UTF-8 text");
         }
         return text;
     }
 
-    private static long within(long min, long max, long value, String type) throws DecodeException {
+    private static long within(long min, long max, long value, String type) throws PayloadDecodeException {
         if (value < min || value > max) {
-            throw new DecodeException("it has " + value + " for " + type);
+            throw new PayloadDecodeException("it has " + value + " for " + type);
         }
         return value;
     }
@@ -156,7 +157,7 @@ final class AvroBinaryReader {
     private <T> T chosen(List<T> choices, String kind) throws IOException {
         long index = readVarint(INT_BYTES_MAX);
         if (index < 0 || index >= choices.size()) {
-            throw new DecodeException("it has index " + index + " for a " + choices.size() + "-way " + kind);
+            throw new PayloadDecodeException("it has index " + index + " for a " + choices.size() + "-way " + kind);
         }
         return choices.get((int) index);
     }

@@ -6,12 +6,12 @@ import io.lograft.broker.schema.format.CanonicalJson;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaImportCache;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ public final class AvroSchema extends ParsedSchema implements PayloadJsonRendere
     }
 
     public static AvroSchema parse(
-            String source, List<NamedSchemaText> references, Origin origin, SchemaImportCache shared)
+            String source, List<NamedSchemaText> references, Origin origin, ParsedSchemaReferenceCache shared)
             throws InvalidSchemaException {
         String text = AvroSchemaParser.stripComments(source);
         if (origin == Origin.NEW) {
@@ -97,7 +97,7 @@ public final class AvroSchema extends ParsedSchema implements PayloadJsonRendere
 
     @Override
     public byte[] payloadOf(String json, String typeName) throws IOException {
-        return AvroWriter.encode(root, json);
+        return JsonToAvroEncoder.encode(root, json);
     }
 
     @Override

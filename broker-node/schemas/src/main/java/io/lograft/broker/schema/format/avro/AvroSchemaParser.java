@@ -3,7 +3,7 @@ package io.lograft.broker.schema.format.avro;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema.Origin;
-import io.lograft.broker.schema.format.SchemaImportCache;
+import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
 import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,7 +55,7 @@ public final class AvroSchemaParser {
      * only copying resolves.
      */
     static Optional<Schema> parseWithSharedTypes(
-            String text, List<NamedSchemaText> references, Origin origin, SchemaImportCache shared)
+            String text, List<NamedSchemaText> references, Origin origin, ParsedSchemaReferenceCache shared)
             throws InvalidSchemaException {
         List<Schema> known = new ArrayList<>();
         List<String> earlier = new ArrayList<>();

@@ -2,10 +2,10 @@ package io.lograft.broker.schema.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lograft.broker.schema.format.CanonicalJson;
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
@@ -22,7 +22,7 @@ public final class JsonSchema extends ParsedSchema {
     private final String title;
     private final JsonSchemaDraftVersion draft;
     private final BundledJsonSchema documents;
-    private final JsonValidator validator;
+    private final JsonSchemaDocumentValidator validator;
 
     private JsonSchema(String text, List<NamedSchemaText> references, Origin origin)
             throws InvalidSchemaException, IOException {
@@ -41,11 +41,11 @@ public final class JsonSchema extends ParsedSchema {
                 throw new InvalidSchemaException(
                         "it looks like Avro, but was sent as JSON Schema; give --type avro, or the schemaType AVRO");
             }
-            JsonValidator.ofSchemas(draft).check(root, text.length());
+            JsonSchemaDocumentValidator.ofSchemas(draft).check(root, text.length());
             resources.check();
         }
         this.documents = JsonSchemaBundler.bundle(root, resources);
-        this.validator = JsonValidator.of(documents);
+        this.validator = JsonSchemaDocumentValidator.of(documents);
     }
 
     public static JsonSchema parse(String text, List<NamedSchemaText> references, Origin origin)
@@ -53,7 +53,7 @@ public final class JsonSchema extends ParsedSchema {
         try {
             return new JsonSchema(text, references, origin);
         } catch (IOException invalid) {
-            throw new InvalidSchemaException(DecodeException.detail(invalid));
+            throw new InvalidSchemaException(PayloadDecodeException.detail(invalid));
         }
     }
 
@@ -97,7 +97,7 @@ public final class JsonSchema extends ParsedSchema {
         check(envelope.payload());
     }
 
-    private void check(ByteBuffer payload) throws DecodeException {
+    private void check(ByteBuffer payload) throws PayloadDecodeException {
         validator.check(JsonTreeParser.payload(payload, draft), payload.remaining());
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.schema.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import java.util.HashSet;
@@ -100,8 +100,8 @@ final class JsonSchemaKeywordComparer {
         return lost.isEmpty()
                 ? SchemaCompatibilityIssues.NONE
                 : SchemaCompatibilityIssues.refusal(
-                        "has the values " + DecodeException.shortened(lost.toString()) + " in " + comparison.writer()
-                                + ", but not in " + comparison.reader(),
+                        "has the values " + PayloadDecodeException.shortened(lost.toString()) + " in "
+                                + comparison.writer() + ", but not in " + comparison.reader(),
                         comparison.fixFor("keep them", "leave them out"));
     }
 
@@ -152,7 +152,7 @@ final class JsonSchemaKeywordComparer {
     private static String shown(JsonSchemaConstraints shape, String keyword) {
         return shape.all(keyword)
                 .findFirst()
-                .map(value -> DecodeException.shortened(value.toString()))
+                .map(value -> PayloadDecodeException.shortened(value.toString()))
                 .orElse("none");
     }
 

@@ -3,9 +3,9 @@ package io.lograft.broker.schema.format.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.dialect.Dialects;
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -94,7 +94,7 @@ final class JsonSchemaRefResolver {
         while (!unchecked.isEmpty()) {
             Use use = unchecked.removeFirst();
             if (find(use.schema, use.ref).isEmpty()) {
-                throw new InvalidSchemaException("its $ref '" + DecodeException.shortened(use.ref)
+                throw new InvalidSchemaException("its $ref '" + PayloadDecodeException.shortened(use.ref)
                         + "' leads nowhere; no URL is fetched, so register that schema and name it in the references");
             }
         }
@@ -102,8 +102,8 @@ final class JsonSchemaRefResolver {
             try {
                 JsonSchemaRegexCompiler.compile(pattern);
             } catch (IllegalArgumentException invalid) {
-                throw new InvalidSchemaException("its pattern '" + DecodeException.shortened(pattern)
-                        + "' is invalid or not supported: " + DecodeException.detail(invalid));
+                throw new InvalidSchemaException("its pattern '" + PayloadDecodeException.shortened(pattern)
+                        + "' is invalid or not supported: " + PayloadDecodeException.detail(invalid));
             }
         }
     }

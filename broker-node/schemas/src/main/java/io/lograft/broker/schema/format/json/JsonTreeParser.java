@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ValueNode;
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -32,22 +32,22 @@ final class JsonTreeParser {
     }
 
     /** Deserializers take only UTF-8 without a byte order mark. In draft 4, 1.0 is no integer. */
-    static JsonNode payload(ByteBuffer bytes, JsonSchemaDraftVersion draft) throws DecodeException {
+    static JsonNode payload(ByteBuffer bytes, JsonSchemaDraftVersion draft) throws PayloadDecodeException {
         try {
             String text =
                     StandardCharsets.UTF_8.newDecoder().decode(bytes.slice()).toString();
             if (text.startsWith("\uFEFF")) {
-                throw new DecodeException("it begins with a byte order mark");
+                throw new PayloadDecodeException("it begins with a byte order mark");
             }
             JsonNode document = (draft == JsonSchemaDraftVersion.V4 ? OF_DRAFT_4 : USUAL).readTree(text);
             if (document.isMissingNode()) {
-                throw new DecodeException("it is empty, which is not valid JSON");
+                throw new PayloadDecodeException("it is empty, which is not valid JSON");
             }
             return document;
         } catch (CharacterCodingException binary) {
-            throw new DecodeException("it is not UTF-8 text");
+            throw new PayloadDecodeException("it is not UTF-8 text");
         } catch (JacksonException | NumberFormatException malformed) {
-            throw new DecodeException("it is not valid JSON");
+            throw new PayloadDecodeException("it is not valid JSON");
         }
     }
 

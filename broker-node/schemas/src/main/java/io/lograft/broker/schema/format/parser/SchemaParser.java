@@ -1,17 +1,17 @@
 package io.lograft.broker.schema.format.parser;
 
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.ParsedSchema.Origin;
+import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaImportCache;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import io.lograft.broker.schema.format.avro.AvroSchema;
-import io.lograft.broker.schema.format.json.JsonPayloadCompactor;
+import io.lograft.broker.schema.format.json.JsonPayloadMinifier;
 import io.lograft.broker.schema.format.json.JsonSchema;
 import io.lograft.broker.schema.format.protobuf.ProtobufSchema;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class SchemaParser {
     public static PayloadJsonRenderer forDecoding(SchemaFormat format, String text, List<NamedSchemaText> references)
             throws InvalidSchemaException {
         return format == SchemaFormat.JSON
-                ? new JsonPayloadCompactor()
+                ? new JsonPayloadMinifier()
                 : (PayloadJsonRenderer) ofStored(format, text, references);
     }
 
@@ -38,23 +38,27 @@ public final class SchemaParser {
     public static ParsedSchema ofNew(SchemaFormat format, String text, List<NamedSchemaText> references)
             throws InvalidSchemaException {
         SchemaLimits.check(format, text, references);
-        return parse(format, text, references, Origin.NEW, SchemaImportCache.NONE);
+        return parse(format, text, references, Origin.NEW, ParsedSchemaReferenceCache.NONE);
     }
 
     /** Parses a schema that is stored, imported or looked up. It may have invalid defaults and names. */
     public static ParsedSchema ofStored(SchemaFormat format, String text, List<NamedSchemaText> references)
             throws InvalidSchemaException {
-        return ofStored(format, text, references, SchemaImportCache.NONE);
+        return ofStored(format, text, references, ParsedSchemaReferenceCache.NONE);
     }
 
     public static ParsedSchema ofStored(
-            SchemaFormat format, String text, List<NamedSchemaText> references, SchemaImportCache shared)
+            SchemaFormat format, String text, List<NamedSchemaText> references, ParsedSchemaReferenceCache shared)
             throws InvalidSchemaException {
         return parse(format, text, references, Origin.STORED, shared);
     }
 
     private static ParsedSchema parse(
-            SchemaFormat format, String text, List<NamedSchemaText> references, Origin origin, SchemaImportCache shared)
+            SchemaFormat format,
+            String text,
+            List<NamedSchemaText> references,
+            Origin origin,
+            ParsedSchemaReferenceCache shared)
             throws InvalidSchemaException {
         SchemaTaskTimeoutException.throwIfInterrupted();
         if (text.isBlank()) {
@@ -70,7 +74,7 @@ public final class SchemaParser {
             throw stopped;
         } catch (RuntimeException invalid) {
             // The libraries report bad schemas with unchecked exceptions of many kinds.
-            throw new InvalidSchemaException(DecodeException.detail(invalid));
+            throw new InvalidSchemaException(PayloadDecodeException.detail(invalid));
         } catch (StackOverflowError tooDeep) {
             // The libraries recurse, and have no limit of their own. They keep no state that could be left damaged.
             throw new InvalidSchemaException("it is nested too deeply");

@@ -6,11 +6,11 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
-import io.lograft.broker.schema.format.SchemaImportCache;
+import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaLimits;
 import io.lograft.broker.schema.format.SchemaTaskTimeoutException;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class ProtoFileLinker {
     }
 
     /** Makes a file known to those that are added or linked after it. */
-    void add(NamedSchemaText reference, SchemaImportCache shared) throws InvalidSchemaException {
+    void add(NamedSchemaText reference, ParsedSchemaReferenceCache shared) throws InvalidSchemaException {
         // Custom options must extend the library's own types, and not a copy of them.
         if (reference.name().equals(DescriptorProtos.getDescriptor().getName())) {
             return;
@@ -87,8 +87,8 @@ final class ProtoFileLinker {
             FileDescriptorProto parsed =
                     isDescriptor(source.text()) ? decoded(source.text()) : ProtoFileParser.parse(source.text(), origin);
             return parsed.toBuilder().setName(source.name()).build();
-        } catch (IllegalArgumentException | DecodeException malformed) {
-            throw new InvalidSchemaException(DecodeException.detail(malformed));
+        } catch (IllegalArgumentException | PayloadDecodeException malformed) {
+            throw new InvalidSchemaException(PayloadDecodeException.detail(malformed));
         }
     }
 
@@ -110,7 +110,7 @@ final class ProtoFileLinker {
                     named(parsed.getDependencyList()).toArray(FileDescriptor[]::new),
                     origin == ParsedSchema.Origin.STORED);
         } catch (DescriptorValidationException invalid) {
-            throw new InvalidSchemaException(DecodeException.detail(invalid));
+            throw new InvalidSchemaException(PayloadDecodeException.detail(invalid));
         }
     }
 
@@ -127,14 +127,15 @@ final class ProtoFileLinker {
         return all;
     }
 
-    private static FileDescriptorProto decoded(String base64) throws DecodeException {
+    private static FileDescriptorProto decoded(String base64) throws PayloadDecodeException {
         try {
             CodedInputStream in =
                     CodedInputStream.newInstance(Base64.getDecoder().decode(base64));
             in.setRecursionLimit(DESCRIPTOR_DEPTH_MAX);
             return FileDescriptorProto.parseFrom(in);
         } catch (IOException | IllegalArgumentException malformed) {
-            throw new DecodeException("it is neither .proto text nor a descriptor in Base64, or is nested too deeply");
+            throw new PayloadDecodeException(
+                    "it is neither .proto text nor a descriptor in Base64, or is nested too deeply");
         }
     }
 

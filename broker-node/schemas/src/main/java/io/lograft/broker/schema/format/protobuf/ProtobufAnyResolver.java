@@ -9,7 +9,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat.TypeRegistry;
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +59,7 @@ final class ProtobufAnyResolver {
 
     private Message printable(Message message, int depth) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw new DecodeException("it is nested more than " + DEPTH_MAX + " levels deep");
+            throw new PayloadDecodeException("it is nested more than " + DEPTH_MAX + " levels deep");
         }
         if (message.getDescriptorForType().getFullName().equals(ANY)) {
             return repacked(message, depth);
@@ -108,12 +108,13 @@ final class ProtobufAnyResolver {
                 .buildPartial();
     }
 
-    private void addStandIn(String name) throws DecodeException {
+    private void addStandIn(String name) throws PayloadDecodeException {
         if (added.containsKey(name)) {
             return;
         }
         if (added.size() >= STAND_INS_MAX) {
-            throw new DecodeException("it has more than " + STAND_INS_MAX + " types that the schema does not import");
+            throw new PayloadDecodeException(
+                    "it has more than " + STAND_INS_MAX + " types that the schema does not import");
         }
         int dot = name.lastIndexOf('.');
         FileDescriptorProto standIn = FileDescriptorProto.newBuilder()
@@ -129,7 +130,7 @@ final class ProtobufAnyResolver {
                             .getMessageTypes()
                             .getFirst());
         } catch (DescriptorValidationException invalid) {
-            throw new DecodeException("an Any field has a malformed type name");
+            throw new PayloadDecodeException("an Any field has a malformed type name");
         }
     }
 }

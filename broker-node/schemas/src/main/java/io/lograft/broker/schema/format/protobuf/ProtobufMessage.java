@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,7 +43,7 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
         if (purpose == ProtobufPayloadValidator.Purpose.VALIDATION
                 && isPrefix
                 && !envelope.payload().hasRemaining()) {
-            throw new DecodeException(NO_PATH);
+            throw new PayloadDecodeException(NO_PATH);
         }
         IOException likeliest = null;
         List<ProtobufMessage> readings = new ArrayList<>();
@@ -65,7 +65,7 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
                 continue;
             }
             if (purpose == ProtobufPayloadValidator.Purpose.VALIDATION && index == withPathCount) {
-                throw new DecodeException(NO_PATH);
+                throw new PayloadDecodeException(NO_PATH);
             }
             return reading;
         }
@@ -93,7 +93,7 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
                 CodedInputStream.newInstance((isPrefix ? envelope.payload() : envelope.afterIdInHeader()).slice());
         int count = in.isAtEnd() ? 0 : in.readSInt32();
         if (count < 0 || count > PATH_MAX) {
-            throw new DecodeException("the path to its message type is malformed");
+            throw new PayloadDecodeException("the path to its message type is malformed");
         }
         int[] path = new int[Math.max(1, count)];
         for (int level = 0; level < count; level++) {
@@ -108,7 +108,7 @@ record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
                 .map(type -> new ProtobufMessage(type, bytes))
                 .toList();
         if (readings.isEmpty()) {
-            throw new DecodeException("the schema has no message type at index "
+            throw new PayloadDecodeException("the schema has no message type at index "
                     + IntStream.of(path).mapToObj(Integer::toString).collect(Collectors.joining(".")));
         }
         return readings;

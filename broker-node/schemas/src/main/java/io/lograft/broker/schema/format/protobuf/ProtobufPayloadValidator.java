@@ -5,7 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
-import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -48,7 +48,7 @@ final class ProtobufPayloadValidator {
     /** Reads up to {@code endTag}, which is 0 unless the message is a group. */
     private void message(Descriptor type, int endTag, int depth) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw new DecodeException("it is nested more than " + DEPTH_MAX + " levels deep");
+            throw new PayloadDecodeException("it is nested more than " + DEPTH_MAX + " levels deep");
         }
         BitSet seen = new BitSet();
         for (int tag = in.readTag(); tag != endTag; tag = in.readTag()) {
@@ -61,13 +61,13 @@ final class ProtobufPayloadValidator {
                 seen.set(field.getIndex());
                 field(field, tag, depth);
             } else if (purpose == Purpose.DECODING || !type.isExtensionNumber(number) || !in.skipField(tag)) {
-                throw new DecodeException("its field " + number + " is missing from " + type.getFullName());
+                throw new PayloadDecodeException("its field " + number + " is missing from " + type.getFullName());
             }
         }
         if (purpose == Purpose.VALIDATION) {
             for (FieldDescriptor field : type.getFields()) {
                 if (field.isRequired() && !seen.get(field.getIndex())) {
-                    throw new DecodeException("a required value is missing").within(field.getName());
+                    throw new PayloadDecodeException("a required value is missing").within(field.getName());
                 }
             }
         }
@@ -85,11 +85,11 @@ final class ProtobufPayloadValidator {
                 }
                 leave(outer);
             } else {
-                throw new DecodeException("it has another type than " + ProtoPrinter.typeName(field, ""));
+                throw new PayloadDecodeException("it has another type than " + ProtoPrinter.typeName(field, ""));
             }
         } catch (InvalidProtocolBufferException malformed) {
             throw cutOff().within(field.getName());
-        } catch (DecodeException misfit) {
+        } catch (PayloadDecodeException misfit) {
             throw misfit.within(field.getName());
         }
     }
@@ -104,13 +104,13 @@ final class ProtobufPayloadValidator {
             case GROUP -> message(field.getMessageType(), (tag & ~7) | WireFormat.WIRETYPE_END_GROUP, depth + 1);
             case STRING -> {
                 if (!in.readBytes().isValidUtf8() && field.needsUtf8Check()) {
-                    throw new DecodeException("a string is not UTF-8 text");
+                    throw new PayloadDecodeException("a string is not UTF-8 text");
                 }
             }
             case ENUM -> {
                 int number = in.readEnum();
                 if (field.getEnumType().isClosed() && field.getEnumType().findValueByNumber(number) == null) {
-                    throw new DecodeException(field.getEnumType().getFullName() + " has no value " + number);
+                    throw new PayloadDecodeException(field.getEnumType().getFullName() + " has no value " + number);
                 }
             }
             case BYTES -> in.skipRawBytes(in.readRawVarint32());
@@ -124,14 +124,14 @@ final class ProtobufPayloadValidator {
         return in.pushLimit(in.readRawVarint32());
     }
 
-    private void leave(int outerLimit) throws DecodeException {
+    private void leave(int outerLimit) throws PayloadDecodeException {
         if (in.getBytesUntilLimit() != 0) {
             throw cutOff();
         }
         in.popLimit(outerLimit);
     }
 
-    private DecodeException cutOff() {
-        return new DecodeException("it is cut off or malformed near byte " + in.getTotalBytesRead());
+    private PayloadDecodeException cutOff() {
+        return new PayloadDecodeException("it is cut off or malformed near byte " + in.getTotalBytesRead());
     }
 }

@@ -7,16 +7,16 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.lograft.broker.schema.format.BoundedStringWriter;
 import io.lograft.broker.schema.format.CanonicalJson;
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.ParsedSchemaReferenceCache;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.PayloadJsonRenderer;
 import io.lograft.broker.schema.format.SchemaComparisonContext;
 import io.lograft.broker.schema.format.SchemaCompatibilityIssues;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
-import io.lograft.broker.schema.format.SchemaImportCache;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -55,7 +55,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
     }
 
     public static ProtobufSchema parse(
-            String source, List<NamedSchemaText> references, Origin origin, SchemaImportCache shared)
+            String source, List<NamedSchemaText> references, Origin origin, ParsedSchemaReferenceCache shared)
             throws InvalidSchemaException {
         ProtoFileLinker imports = new ProtoFileLinker(ProtoBuiltIns.BY_NAME);
         for (NamedSchemaText reference : references) {
@@ -68,7 +68,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
         try {
             return new ProtobufSchema(source, file, imports);
         } catch (IOException invalid) {
-            throw new InvalidSchemaException(DecodeException.detail(invalid));
+            throw new InvalidSchemaException(PayloadDecodeException.detail(invalid));
         }
     }
 
@@ -160,7 +160,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
                     .appendTo(printable, json);
         } catch (IllegalArgumentException | IllegalStateException | ClassCastException unprintable) {
             // A timestamp is out of range, or the schema has its own idea of one of Google's types.
-            throw new DecodeException(DecodeException.detail(unprintable));
+            throw new PayloadDecodeException(PayloadDecodeException.detail(unprintable));
         }
         return new Rendering(message.getDescriptorForType().getFullName(), json.toString());
     }
@@ -171,7 +171,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
         Descriptor type = ProtoFileLinker.messages(file)
                 .filter(message -> message.getFullName().equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> new DecodeException("the schema has no message type '" + wanted + "'"));
+                .orElseThrow(() -> new PayloadDecodeException("the schema has no message type '" + wanted + "'"));
         Message.Builder message = DynamicMessage.newBuilder(type);
         JsonFormat.parser()
                 .usingTypeRegistry(types())

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.schema.format.CompatibilityPolicy;
-import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
 import io.lograft.broker.schema.format.NamedSchemaText;
 import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.PayloadDecodeException;
 import io.lograft.broker.schema.format.SchemaCompatibilityResult;
 import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.broker.schema.format.Schemas;
@@ -152,7 +152,7 @@ final class JsonSchemaTest {
     void checksDocuments(String schema, String fitting, String other, String reason) throws Exception {
         check(parsed(schema), fitting);
         assertThatThrownBy(() -> check(parsed(schema), other))
-                .isInstanceOf(DecodeException.class)
+                .isInstanceOf(PayloadDecodeException.class)
                 .hasMessageContaining(reason);
     }
 

@@ -1,0 +1,77 @@
+package io.lograft.bench.report;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * One benchmark metric shown in the README's plot. The list is fixed in advance, so the results cannot influence what
+ * is shown.
+ */
+record BenchHeadlineMetric(String text, String caseName, String figure) {
+    static final List<BenchHeadlineMetric> ALL = List.of(
+            new BenchHeadlineMetric("writing", "write 1 KiB", BenchSample.RATE),
+            new BenchHeadlineMetric("writing with zstd", "write 1 KiB, zstd", BenchSample.RATE),
+            new BenchHeadlineMetric("reading by one group", "read 1 KiB, one group", BenchSample.RATE),
+            new BenchHeadlineMetric("reading by five groups", "read 1 KiB, five groups", BenchSample.RATE),
+            new BenchHeadlineMetric("brokers' CPU time for writes", "write 1 KiB", BenchSample.BROKER_CPU),
+            new BenchHeadlineMetric("brokers' CPU time for reads", "read 1 KiB, one group", BenchSample.BROKER_CPU),
+            new BenchHeadlineMetric("p50 on a local disk", "keyed 1,000/s, 100 partitions", BenchSample.P50),
+            new BenchHeadlineMetric("p99 on a local disk", "keyed 1,000/s, 100 partitions", BenchSample.P99),
+            new BenchHeadlineMetric("p50 in a simulated cloud", "cloud 1,000/s, 100 partitions", BenchSample.P50),
+            new BenchHeadlineMetric("p99 in a simulated cloud", "cloud 1,000/s, 100 partitions", BenchSample.P99),
+            new BenchHeadlineMetric("the pause after a leader is killed", "kill-leader", BenchSample.LONGEST_WRITE),
+            new BenchHeadlineMetric("p99 just after one disk turns slow", "slow disk", BenchSample.P99));
+
+    /** On a shared machine, medians within a fifth of each other do not tell the systems apart. */
+    private static final double LEAD_MIN = 1.2;
+
+    private enum Outcome {
+        LOGRAFT("Lograft is ahead"),
+        LEVEL("The two are within a fifth"),
+        KAFKA("Kafka is ahead"),
+        UNKNOWN("Not compared");
+
+        private final String words;
+
+        Outcome(String words) {
+            this.words = words;
+        }
+    }
+
+    /** A Markdown list that says which system is ahead in which headline, when both have Kafka's client. */
+    static String summary(BenchResults results) {
+        StringBuilder list = new StringBuilder("With Kafka's client on both systems:\n\n");
+        for (Outcome outcome : Outcome.values()) {
+            String texts = ALL.stream()
+                    .filter(each -> each.outcome(results) == outcome)
+                    .map(BenchHeadlineMetric::text)
+                    .collect(Collectors.joining(", "));
+            if (!texts.isEmpty()) {
+                list.append("- **" + outcome.words + ":** " + texts + ".\n");
+            }
+        }
+        return list.toString();
+    }
+
+    private Outcome outcome(BenchResults results) {
+        Optional<BenchMedianMinMax> kafka = results.of(caseName, BenchSample.KAFKA, figure);
+        Optional<BenchMedianMinMax> lograft = results.of(caseName, BenchSample.KAFKA_CLIENT, figure);
+        boolean isKafkaBehind = results.isBehind(caseName, BenchSample.KAFKA);
+        boolean isLograftBehind = results.isBehind(caseName, BenchSample.KAFKA_CLIENT);
+        if (kafka.isEmpty() || lograft.isEmpty() || (isKafkaBehind && isLograftBehind)) {
+            return Outcome.UNKNOWN;
+        }
+        if (isKafkaBehind || isLograftBehind) {
+            return isKafkaBehind ? Outcome.LOGRAFT : Outcome.KAFKA;
+        }
+        double ratio = lograft.get().median() / kafka.get().median();
+        double lead = BenchSample.isRate(figure) ? ratio : 1 / ratio;
+        return lead >= LEAD_MIN ? Outcome.LOGRAFT : lead <= 1 / LEAD_MIN ? Outcome.KAFKA : Outcome.LEVEL;
+    }
+
+    String title() {
+        String unit = figure.substring(figure.lastIndexOf(", ") + 1).strip();
+        return text + ", " + unit + (BenchSample.isRate(figure) ? " (more is better)" : "");
+    }
+}

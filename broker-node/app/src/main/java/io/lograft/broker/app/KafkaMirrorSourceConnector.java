@@ -1,0 +1,29 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.kafka.source.KafkaSourceCluster;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
+import io.lograft.broker.mirror.runtime.MirrorSourceClientFactory;
+import io.lograft.metadata.command.Mirror;
+import java.util.Optional;
+
+/** Connects mirrors to their sources over Kafka's protocol, with the client settings in this broker's files. */
+final class KafkaMirrorSourceConnector implements MirrorSourceClientFactory {
+    private final MirrorClientConfigReader files;
+    private final MirrorSchemaCopiers registries;
+
+    KafkaMirrorSourceConnector(MirrorClientConfigReader files, MirrorSchemaCopiers registries) {
+        this.files = files;
+        this.registries = registries;
+    }
+
+    @Override
+    public SourceClusterClient connect(Mirror.Source source) {
+        return new KafkaSourceCluster(source, files.read(source));
+    }
+
+    @Override
+    public Optional<MirrorSchemaCopier> schemas(Mirror.Source source) {
+        return registries.of(source);
+    }
+}

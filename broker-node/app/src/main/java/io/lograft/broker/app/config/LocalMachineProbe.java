@@ -1,0 +1,50 @@
+package io.lograft.broker.app.config;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Queries the local machine's addresses, ports and files, as needed to translate a Kafka broker's settings. */
+public interface LocalMachineProbe {
+    /** Returns true if the host is a name or an address of this machine. */
+    boolean isLocalHost(String host);
+
+    /** Returns true if a program listens on this TCP port. */
+    boolean isPortInUse(int port);
+
+    boolean exists(String file);
+
+    /** The machine that this process runs on. */
+    static LocalMachineProbe real() {
+        return new LocalMachineProbe() {
+            @Override
+            public boolean isLocalHost(String host) {
+                try {
+                    InetAddress address = InetAddress.getByName(host);
+                    return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+                } catch (UnknownHostException | SocketException unknown) {
+                    return false;
+                }
+            }
+
+            @Override
+            public boolean isPortInUse(int port) {
+                try (ServerSocket probe = new ServerSocket(port)) {
+                    return !probe.isBound();
+                } catch (IOException taken) {
+                    return true;
+                }
+            }
+
+            @Override
+            public boolean exists(String file) {
+                return Files.exists(Path.of(file));
+            }
+        };
+    }
+}

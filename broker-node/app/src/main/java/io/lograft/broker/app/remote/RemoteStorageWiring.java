@@ -1,0 +1,168 @@
+package io.lograft.broker.app.remote;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.member.BrokerReplicationStack;
+import io.lograft.broker.budget.MemoryBudgetCategory;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.cluster.ClusterTaskRunner;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.remote.RemoteLogLimits;
+import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.read.RemoteLogReader;
+import io.lograft.broker.remote.restore.BucketLease;
+import io.lograft.broker.remote.runtime.RemoteLogScheduler;
+import io.lograft.broker.remote.runtime.RemoteStorageContext;
+import io.lograft.broker.remote.runtime.RemoteUploadQueue;
+import io.lograft.broker.remote.store.AsyncObjectStore;
+import io.lograft.broker.remote.store.DirectoryStoreMountCheck;
+import io.lograft.broker.remote.store.FailureTrackingObjectStore;
+import io.lograft.broker.remote.store.RemoteTransferRateLimiter;
+import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
+import io.lograft.broker.statemachine.StateMachineInterceptor;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.image.ClusterImage;
+import java.security.SecureRandom;
+import java.util.Locale;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/**
+ * Creates and holds a broker's remote (tiered) storage components: the object store, uploads and remote reads, with
+ * their threads and metrics.
+ */
+public final class RemoteStorageWiring implements AutoCloseable {
+    private static final int UPLOAD_THREADS = 8;
+    private static final int DOWNLOAD_THREADS = 32;
+    private static final long CACHE_BYTES_MIN = 16 << 20;
+    private static final double MS_PER_SECOND = 1000;
+
+    private final FailureTrackingObjectStore store;
+    private final BucketLease lease;
+    private final RemoteLogScheduler logs;
+    private final RemoteLogReader reads;
+    private final RemoteTransferRateLimiter downloadThrottle;
+    private final EventLoop loop;
+    private final ClusterTaskRunner tasks;
+    private final ThreadedAsyncObjectStore.Counts counts = new ThreadedAsyncObjectStore.Counts();
+
+    /** Starts no thread but one loop until a topic uses the store. */
+    public RemoteStorageWiring(
+            BrokerConfig config, BrokerReplicationStack member, ThreadSource threads, BrokerMetrics metrics) {
+        BrokerSession session = member.session();
+        DirectoryStoreMountCheck mount = new DirectoryStoreMountCheck(
+                () -> keptManifests(session.image()),
+                () -> BackupObjectKeys.ofCluster(session.image().clusterId()),
+                config.storage().directories());
+        store = new FailureTrackingObjectStore(
+                ObjectStoreFactory.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
+        loop = threads.loop("remote", member.clocks());
+        tasks = new ClusterTaskRunner(config.brokerId(), session::image, loop, metrics);
+        AsyncObjectStore uploads = unguardedCallsOn(threads.workers("upload", UPLOAD_THREADS));
+        lease = new BucketLease(
+                session::registration,
+                session::image,
+                loop,
+                config.remote().backupInterval(),
+                config.remote().deleteDelay().toMillis());
+        RemoteStorageContext context = new RemoteStorageContext(
+                () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
+                session::image,
+                session::submit,
+                member.registry(),
+                lease.guard(uploads),
+                loop,
+                threads.workers("upload-read", RemoteUploadQueue.RUNNING_MAX),
+                new SecureRandom()::nextLong);
+        RemoteLogScheduler.Settings settings = new RemoteLogScheduler.Settings(
+                RemoteLogLimits.withObjectBytes(Math.clamp(
+                        MemoryBudgetCategory.REMOTE_UPLOADS.bytesOfThisProcess() / RemoteUploadQueue.RUNNING_MAX,
+                        4 << 20,
+                        64 << 20)),
+                config.remote().uploadBytesPerSecond(),
+                config.remote().deleteDelay().toMillis(),
+                config.storage().log().producerExpiry().toMillis());
+        logs = new RemoteLogScheduler(context, settings, partition -> StateMachineInterceptor.none());
+        downloadThrottle = new RemoteTransferRateLimiter(config.remote().downloadBytesPerSecond());
+        // Readers have threads of their own, so that neither they nor uploads can starve the other.
+        reads = new RemoteLogReader(
+                new ThreadedAsyncObjectStore(store, threads.workers("download", DOWNLOAD_THREADS), counts),
+                config.remote()
+                        .cacheBytes()
+                        .orElse(Math.max(CACHE_BYTES_MIN, MemoryBudgetCategory.REMOTE_CACHE.bytesOfThisProcess())),
+                downloadThrottle,
+                loop);
+        register(metrics);
+        metrics.register(
+                Metric.REMOTE_DELETED_TOPICS_WAITING, () -> session.image().sealedTopicCount());
+        logs.start(tasks);
+        if (config.remote().url().isPresent()) {
+            tasks.start(lease.renewal(uploads));
+        }
+    }
+
+    /** The directories of a topic that is being purged are gone before its pointers. */
+    private static Stream<String> keptManifests(ClusterImage image) {
+        return image.remote().logs().stream()
+                .filter(pointer -> pointer.hasManifest()
+                        && (image.topic(pointer.id().topic()).isPresent()
+                                || image.remote().isRestorable(pointer.id().topic())))
+                .map(RemoteLogRecord::manifestKey);
+    }
+
+    private void register(BrokerMetrics metrics) {
+        metrics.register(Metric.REMOTE_UPLOAD_LAG, () -> logs.overdueMs() / MS_PER_SECOND);
+        metrics.register(Metric.REMOTE_STORED_BYTES, logs::sizeBytes);
+        metrics.register(Metric.REMOTE_CACHE_BYTES, reads::cachedBytes);
+        metrics.register(Metric.REMOTE_UPLOADED_BYTES, counts::uploadedBytes);
+        metrics.register(Metric.REMOTE_DOWNLOADED_BYTES, counts::downloadedBytes);
+        metrics.register(Metric.REMOTE_DOWNLOAD_THROTTLE, () -> downloadThrottle.totalDelayMs() / MS_PER_SECOND);
+        for (ThreadedAsyncObjectStore.Operation operation : ThreadedAsyncObjectStore.Operation.values()) {
+            String label = operation.name().toLowerCase(Locale.ROOT);
+            metrics.register(Metric.REMOTE_REQUESTS, label, () -> counts.requests(operation));
+            metrics.register(Metric.REMOTE_FAILURES, label, () -> counts.failures(operation));
+            metrics.register(Metric.REMOTE_REQUEST_TIME, label, counts.times(operation));
+        }
+    }
+
+    public FailureTrackingObjectStore store() {
+        return store;
+    }
+
+    public RemoteLogScheduler logs() {
+        return logs;
+    }
+
+    /** Calls that run on these threads, and count in the metrics. */
+    public AsyncObjectStore callsOn(Executor threads) {
+        return lease.guard(unguardedCallsOn(threads));
+    }
+
+    /**
+     * Returns store calls that do not check the {@link BucketLease}, for diagnostics that change none of the cluster's
+     * objects.
+     */
+    AsyncObjectStore unguardedCallsOn(Executor threads) {
+        return new ThreadedAsyncObjectStore(store, threads, counts);
+    }
+
+    public EventLoop loop() {
+        return loop;
+    }
+
+    public ClusterTaskRunner tasks() {
+        return tasks;
+    }
+
+    public RemoteLogReader reads() {
+        return reads;
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

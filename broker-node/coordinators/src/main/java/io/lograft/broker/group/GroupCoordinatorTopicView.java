@@ -1,0 +1,68 @@
+package io.lograft.broker.group;
+
+import io.lograft.metadata.command.Feature;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The group coordinator's immutable view of the cluster's topic metadata. */
+public interface GroupCoordinatorTopicView {
+    /** Names of all topics that users may subscribe to, sorted; internal ones are not among them. */
+    List<String> names();
+
+    /** Returns true if this reader's subscription patterns are allowed to match the topic. */
+    default boolean isReadable(String reader, String topic) {
+        return true;
+    }
+
+    /** Returns true if the cluster's metadata version allows the feature. */
+    default boolean supports(Feature feature) {
+        return true;
+    }
+
+    Optional<Topic> find(String name);
+
+    /** Returns true if a topic has this id, and false if the topic was deleted, or recreated under another id. */
+    boolean exists(TopicId id);
+
+    /** Returns true if the topic exists and has a partition of this number. */
+    boolean exists(PartitionId partition);
+
+    /**
+     * Where a restore will cut the partition of a deleted topic, which is {@code Long.MAX_VALUE} if it keeps all records.
+     * Empty for any other partition.
+     */
+    default OptionalLong restorableEnd(PartitionId partition) {
+        return OptionalLong.empty();
+    }
+
+    /**
+     * Returns true if the partition belongs to a deleted topic, and may lack its last records once the topic is
+     * restored.
+     */
+    default boolean isCutByRestore(PartitionId partition) {
+        return restorableEnd(partition).orElse(Long.MAX_VALUE) < Long.MAX_VALUE;
+    }
+
+    /** The partition's leader epoch; -1 if it does not exist, or before metadata version 6. */
+    default int leaderEpoch(PartitionId partition) {
+        return -1;
+    }
+
+    /**
+     * Where the records up to this leader epoch end, if the topic was restored after that epoch. Those that followed
+     * them are lost, and their offsets are used again. An epoch of -1 is some epoch before the last restore.
+     */
+    default OptionalLong restoredEnd(PartitionId partition, int leaderEpoch) {
+        return OptionalLong.empty();
+    }
+
+    /** Where the uploaded records up to this leader epoch end. */
+    default long uploadedEnd(PartitionId partition, int leaderEpoch) {
+        return Long.MAX_VALUE;
+    }
+
+    record Topic(TopicId id, String name, int partitionCount) {}
+}

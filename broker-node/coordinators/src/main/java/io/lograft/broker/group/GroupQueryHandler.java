@@ -1,0 +1,94 @@
+package io.lograft.broker.group;
+
+import io.lograft.model.PartitionId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Serves read-only queries about the groups and offsets of a group coordinator shard. Owned by: the shard's loop. */
+final class GroupQueryHandler {
+    private final Map<String, Group> groups;
+    private final CommittedOffsets offsets;
+    private final PendingTransactionalOffsets pending;
+    private final GroupOutputTopics outputs;
+
+    GroupQueryHandler(
+            Map<String, Group> groups,
+            CommittedOffsets offsets,
+            PendingTransactionalOffsets pending,
+            GroupOutputTopics outputs) {
+        this.groups = groups;
+        this.offsets = offsets;
+        this.pending = pending;
+        this.outputs = outputs;
+    }
+
+    boolean exists(String groupId) {
+        return groups.containsKey(groupId) || offsets.hasAny(groupId) || pending.hasAny(groupId);
+    }
+
+    GroupOverview overview(String groupId) {
+        Group group = groups.get(groupId);
+        GroupOverview overview = group != null
+                ? group.describe()
+                : new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
+        return pending.hasAny(groupId) ? overview.with(pending.describe(groupId)) : overview;
+    }
+
+    /** Returns the group's offsets, except those that are kept only for the restore of a deleted topic. */
+    SortedMap<PartitionId, CommittedOffset> visibleOffsets(String groupId, GroupCoordinatorTopicView topics) {
+        SortedMap<PartitionId, CommittedOffset> shown = offsets.of(groupId);
+        shown.keySet().removeIf(partition -> topics.restorableEnd(partition).isPresent());
+        return shown;
+    }
+
+    GroupReply stableOffsets(GroupRequest.FetchStableOffsets fetch, GroupCoordinatorTopicView topics) {
+        return new GroupReply.Offsets(
+                visibleOffsets(fetch.groupId(), topics),
+                pending.partitions(fetch.groupId()).stream()
+                        .filter(partition -> DelayedOffsetRequests.concerns(fetch, partition))
+                        .filter(partition -> topics.restorableEnd(partition).isEmpty())
+                        .collect(Collectors.toSet()));
+    }
+
+    Collection<GroupOverview> list() {
+        Set<String> groupIds = new TreeSet<>(groups.keySet());
+        groupIds.addAll(offsets.groups());
+        groupIds.addAll(pending.groups());
+        return groupIds.stream().map(this::overview).toList();
+    }
+
+    Collection<GroupOffsetsSummary> offsetSummaries(GroupCoordinatorTopicView topics) {
+        return offsetSummaries(groupId -> visibleOffsets(groupId, topics));
+    }
+
+    /**
+     * Returns the offsets to back up. They include those of a deleted topic that has lost nothing, because it may be
+     * restored before the next backup.
+     */
+    Collection<GroupOffsetsSummary> offsetSummariesForBackup(GroupCoordinatorTopicView topics) {
+        return offsetSummaries(groupId -> {
+            SortedMap<PartitionId, CommittedOffset> saved = offsets.of(groupId);
+            saved.keySet().removeIf(partition -> topics.isCutByRestore(partition));
+            return saved;
+        });
+    }
+
+    private Collection<GroupOffsetsSummary> offsetSummaries(
+            Function<String, SortedMap<PartitionId, CommittedOffset>> offsetsOf) {
+        return list().stream()
+                .filter(group -> group.kind() != GroupKind.SHARE)
+                .map(group -> new GroupOffsetsSummary(
+                        group.groupId(),
+                        group.members().size(),
+                        CommittedOffset.positions(offsetsOf.apply(group.groupId())),
+                        outputs.of(group.groupId()),
+                        pending.describe(group.groupId())))
+                .toList();
+    }
+}

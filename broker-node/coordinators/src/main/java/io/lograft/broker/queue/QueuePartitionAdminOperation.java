@@ -1,0 +1,34 @@
+package io.lograft.broker.queue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An administrative operation on one partition of a queue (share group), such as describe, reset or delete. It comes
+ * from an operator or the group coordinator, and returns the partition's status.
+ */
+public sealed interface QueuePartitionAdminOperation {
+
+    record Describe() implements QueuePartitionAdminOperation {}
+
+    /** Lists the records that hold others up, or the one that holds up this key. */
+    record Explain(Optional<ByteBuffer> key) implements QueuePartitionAdminOperation {}
+
+    /** Ends the retry backoff of all records, or of those with this key. Delivery delays are unaffected. */
+    record Retry(Optional<ByteBuffer> key) implements QueuePartitionAdminOperation {}
+
+    /** Offers finished records again, with no attempt counted. Those that the log no longer has are left out. */
+    record Redrive(List<Long> offsets) implements QueuePartitionAdminOperation {
+        public static final int OFFSETS_MAX = 256;
+    }
+
+    /** Stores the first offset by {@code share.auto.offset.reset}, unless the partition has state already. */
+    record Start() implements QueuePartitionAdminOperation {}
+
+    /** Drops all state, leases too, and continues at this offset. */
+    record Reset(long offset) implements QueuePartitionAdminOperation {}
+
+    /** Drops all state, leases too. */
+    record Delete() implements QueuePartitionAdminOperation {}
+}

@@ -1,0 +1,179 @@
+package io.lograft.broker.console;
+
+import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.report.RemoteStorageJson;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The routing table of the web console's JSON API below {@code /api/}. {@link ConsoleHandler} checks access to each
+ * route, and audits each change.
+ */
+final class ConsoleApiRoutes {
+    /** The GET routes, by path. */
+    final Map<String, Route<?>> views = new LinkedHashMap<>();
+    /** The POST routes, by path. */
+    final Map<String, Route<?>> changes = new LinkedHashMap<>();
+
+    /** A handler with its response type, from which the pages' {@code answers.d.ts} is generated. */
+    record Route<A extends Record>(Class<A> responseType, Function<ConsoleRequest, A> work) {}
+
+    /** The empty response to a successful change. */
+    record Done() {}
+
+    ConsoleApiRoutes() {
+        view("cluster", ConsoleClusterPages.ClusterPage.class, request -> new ConsoleClusterPages(request).cluster());
+        view("balance", ConsoleClusterPages.BalancePage.class, request -> new ConsoleClusterPages(request).balance());
+        view("health", ConsoleClusterPages.Health.class, request -> new ConsoleClusterPages(request).health());
+        view("broker", ConsoleBrokerPages.BrokerPage.class, request -> new ConsoleBrokerPages(request).broker());
+        view("events", ConsoleClusterPages.EventList.class, request -> new ConsoleClusterPages(request).events());
+        view("history", ConsoleChartPages.Charts.class, request -> new ConsoleChartPages(request).history());
+        change(
+                "drain-broker",
+                ConsoleClusterActions.Drained.class,
+                request -> new ConsoleClusterActions(request).drain());
+        change("undrain-broker", request -> new ConsoleClusterActions(request).undrain());
+        change("forget-broker", request -> new ConsoleClusterActions(request).forget());
+        change("begin-maintenance", request -> new ConsoleClusterActions(request).beginMaintenance());
+        change("end-maintenance", request -> new ConsoleClusterActions(request).endMaintenance());
+        change("replace-broker", request -> new ConsoleClusterActions(request).replace());
+        change("cancel-retirement", request -> new ConsoleClusterActions(request).cancelRetirement());
+        change("add-voter", request -> new ConsoleClusterActions(request).addVoter());
+        change("remove-voter", request -> new ConsoleClusterActions(request).removeVoter());
+        change("make-controller", request -> new ConsoleClusterActions(request).makeController());
+        change("cancel-move", request -> new ConsoleClusterActions(request).cancelMove());
+
+        view("topics", ConsoleTopicPages.TopicList.class, request -> new ConsoleTopicPages(request).topics());
+        view("topic", ConsoleTopicPages.TopicPage.class, request -> new ConsoleTopicPages(request).topic());
+        view("consumers", ConsoleChartPages.ReaderList.class, request -> new ConsoleChartPages(request).consumers());
+        view("moves", ConsoleTopicPages.MoveList.class, request -> new ConsoleTopicPages(request).moves());
+        change("create-topic", request -> new ConsoleTopicActions(request).create());
+        change("configure-topic", request -> new ConsoleTopicActions(request).configure());
+        change("grow-topic", request -> new ConsoleTopicActions(request).grow());
+        change("delete-topic", request -> new ConsoleTopicActions(request).delete());
+        change(
+                "restore-topic",
+                ConsoleTopicActions.Restored.class,
+                request -> new ConsoleTopicActions(request).restore());
+        change("purge-topic", request -> new ConsoleTopicActions(request).purge());
+        change("produce", ConsoleTopicActions.Produced.class, request -> new ConsoleTopicActions(request).produce());
+
+        GroupLagSampleCache samples = new GroupLagSampleCache();
+        view("groups", ConsoleGroupPages.GroupList.class, request -> new ConsoleGroupPages(request).list());
+        view("group", ConsoleGroupPages.GroupPage.class, request -> new ConsoleGroupPages(request).group(samples));
+        view(
+                "reset-plan",
+                ConsoleGroupActions.ResetPlan.class,
+                request -> new ConsoleGroupActions(request).resetPlan());
+        change("reset", ConsoleGroupActions.FormerOffsets.class, request -> new ConsoleGroupActions(request).reset());
+        change("delete-offsets", request -> new ConsoleGroupActions(request).deleteOffsets());
+        change("delete-group", request -> new ConsoleGroupActions(request).delete());
+
+        view("queues", ConsoleQueuePages.QueueList.class, request -> new ConsoleQueuePages(request).list());
+        view("queue", ConsoleQueuePages.QueuePage.class, request -> new ConsoleQueuePages(request).queue());
+        view(
+                "topic-queues",
+                ConsoleQueuePages.QueuesOfTopic.class,
+                request -> new ConsoleQueuePages(request).ofTopic());
+        view(
+                "queue-reset-plan",
+                ConsoleQueueActions.QueueResetPlan.class,
+                request -> new ConsoleQueueActions(request).resetPlan());
+        change("create-queue", request -> new ConsoleQueueActions(request).create());
+        change("configure-queue", request -> new ConsoleQueueActions(request).configure());
+        change("retry-queue", ConsoleQueueActions.Retried.class, request -> new ConsoleQueueActions(request).retry());
+        change(
+                "redrive-queue",
+                ConsoleQueueActions.Redriven.class,
+                request -> new ConsoleQueueActions(request).redrive());
+        change(
+                "redrive-letters",
+                ConsoleQueueActions.Redriven.class,
+                request -> new ConsoleQueueActions(request).redriveChosen());
+        change("reset-queue", request -> new ConsoleQueueActions(request).reset());
+        change("delete-queue", request -> new ConsoleQueueActions(request).delete());
+
+        view(
+                "transactions",
+                ConsoleTransactionPages.TransactionList.class,
+                request -> new ConsoleTransactionPages(request.admin().transactions(), request.query()).list());
+
+        view(
+                "subjects",
+                ConsoleSchemaPages.SubjectList.class,
+                request -> new ConsoleSchemaPages(request.admin().schemas(), request.query()).list());
+        view(
+                "subject",
+                ConsoleSchemaPages.SubjectPage.class,
+                request -> new ConsoleSchemaPages(request.admin().schemas(), request.query()).subject());
+
+        view("mirrors", ConsoleMirrorPages.MirrorList.class, request -> new ConsoleMirrorPages(request).list());
+        view("mirror", ConsoleMirrorPages.MirrorPage.class, request -> new ConsoleMirrorPages(request).mirror());
+        change("pause-mirror", request -> new ConsoleMirrorActions(request).pause());
+        change(
+                "throttle-mirror",
+                request -> new ConsoleMirrorActions(request)
+                        .throttle(request.query().number("throttle")));
+        change("resume-mirror", request -> new ConsoleMirrorActions(request).resume());
+        change("promote-mirror", MirrorJson.MirrorEnding.class, request -> new ConsoleMirrorActions(request).promote());
+        change(
+                "fail-over-mirror",
+                MirrorJson.MirrorEnding.class,
+                request -> new ConsoleMirrorActions(request).failOver());
+        change("delete-mirror", request -> new ConsoleMirrorActions(request).delete());
+
+        view(
+                "storage",
+                ConsoleRemoteStoragePages.StoragePage.class,
+                request -> new ConsoleRemoteStoragePages(request).status());
+        change(
+                "check-storage",
+                RemoteStorageJson.CheckedStores.class,
+                request -> new ConsoleRemoteStoragePages(request).check());
+
+        view("clients", ConsoleClientPages.ClientList.class, request -> new ConsoleClientPages(request).clients());
+        view("users", ConsoleSecurityPages.UserList.class, request -> new ConsoleSecurityPages(request).users());
+        view("acls", ConsoleSecurityPages.AclList.class, request -> new ConsoleSecurityPages(request).acls());
+        view("quotas", ConsoleSecurityPages.QuotaList.class, request -> new ConsoleSecurityPages(request).quotas());
+        change("create-user", request -> new ConsoleSecurityActions(request).createUser());
+        change("set-password", request -> new ConsoleSecurityActions(request).setPassword());
+        change("set-roles", request -> new ConsoleSecurityActions(request).setRoles());
+        change("block-user", request -> new ConsoleSecurityActions(request).block());
+        change("unblock-user", request -> new ConsoleSecurityActions(request).unblock());
+        change("delete-user", request -> new ConsoleSecurityActions(request).deleteUser());
+        change("create-acl", request -> new ConsoleSecurityActions(request).createAcl());
+        change("set-quota", request -> new ConsoleSecurityActions(request).setQuota());
+        change("delete-acl", request -> new ConsoleSecurityActions(request).deleteAcl());
+        change("delete-quota", request -> new ConsoleSecurityActions(request).deleteQuota());
+    }
+
+    private <A extends Record> void view(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
+        views.put(path, new Route<>(responseType, work));
+    }
+
+    private <A extends Record> void change(String path, Class<A> responseType, Function<ConsoleRequest, A> work) {
+        changes.put(path, new Route<>(responseType, work));
+    }
+
+    private void change(String path, Consumer<ConsoleRequest> work) {
+        change(path, Done.class, request -> {
+            work.accept(request);
+            return new Done();
+        });
+    }
+
+    /** Returns the response type of each path, including those that {@link ConsoleHandler} serves itself. */
+    Map<String, Class<?>> responseTypes() {
+        Map<String, Class<?>> responseTypes = new TreeMap<>();
+        responseTypes.put("records", ConsoleRecordSearch.ScanStep.class);
+        responseTypes.put("access", ConsoleHandler.CurrentUser.class);
+        responseTypes.put("sign-in", Done.class);
+        responseTypes.put("sign-out", Done.class);
+        views.forEach((path, route) -> responseTypes.put(path, route.responseType()));
+        changes.forEach((path, route) -> responseTypes.put(path, route.responseType()));
+        return responseTypes;
+    }
+}

@@ -1,0 +1,152 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.CompactionTransactionState;
+import io.lograft.broker.log.io.FileDeletionTask;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Rolls a log's segments by age, and removes or replaces old ones for retention and compaction. {@link PartitionLog}
+ * documents the operations. Owned by the partition loop.
+ */
+final class LogSegmentMaintenance {
+
+    private final PartitionLogState contents;
+    private final CompactionProgressTracker compactions;
+    private final PartitionFiles files;
+    private final LogStartOffsetTracker start;
+    private final LogFlushTracker flushTracker;
+    private final List<FileDeletionTask> discarded = new ArrayList<>();
+    private LongSupplier markersNeededFrom = () -> Long.MAX_VALUE;
+
+    private long compactingBelow;
+
+    LogSegmentMaintenance(PartitionLogState contents, CompactionProgressTracker compactions) {
+        this.contents = contents;
+        this.files = contents.files();
+        this.start = contents.start();
+        this.flushTracker = contents.flushTracker();
+        this.compactions = compactions;
+    }
+
+    boolean advanceLogStart(long offset) throws IOException {
+        long end = contents.active().nextOffset();
+        long target = Math.min(offset, end);
+        if (target <= start.offset()) {
+            return false;
+        }
+        contents.startAt(target);
+        dropBelowStart();
+        contents.publish();
+        return true;
+    }
+
+    boolean tick(long nowMs) throws IOException {
+        contents.segments().forEach(segment -> segment.notAppendedAfter(nowMs));
+        // Most logs are idle, and all of them come here once a second. The steps that free space come first.
+        boolean hasExpired =
+                contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
+        if (dropBelowStart() || hasExpired) {
+            contents.publish();
+        }
+        boolean rolls = isRollDue(nowMs);
+        if (rolls) {
+            contents.roll();
+            dropBelowStart();
+            contents.publish();
+        }
+        return rolls;
+    }
+
+    private boolean isRollDue(long nowMs) {
+        boolean isSpent = !contents.active().isEmpty() && contents.active().nextOffset() <= start.offset();
+        return isSpent || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
+    }
+
+    boolean blocksToTick(long nowMs) {
+        return blocksToStartAt(start.offset()) || isRollDue(nowMs);
+    }
+
+    boolean blocksToStartAt(long offset) {
+        List<Segment> segments = contents.segments();
+        return compactions.hasUnsyncedRenames()
+                || (segments.size() > 1 && segments.get(1).baseOffset() <= offset);
+    }
+
+    private boolean dropBelowStart() throws IOException {
+        compactions.syncRenames();
+        boolean hasDropped = start.drop(contents.segments(), flushTracker, discarded);
+        if (hasDropped) {
+            contents.segmentsChanged();
+        }
+        return hasDropped;
+    }
+
+    Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
+        return compactions.plan(
+                contents.sealed().views(),
+                Math.min(contents.producers().lastStableOffset(highWatermark), flushTracker.recoveryPoint()),
+                contents.config().cleanup(),
+                nowMs);
+    }
+
+    Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Context context) {
+        compactions.begin(contents.truncations());
+        compactingBelow = Math.max(compactingBelow, plan.end());
+        var sources = Compaction.sources(contents.segments(), contents.sealed().views(), plan.end());
+        CompactionTransactionState transactions = new CompactionTransactionState(
+                contents.view().aborted(contents.segments().getFirst().baseOffset(), plan.end()),
+                contents.producers().neededBelow(plan.end()),
+                compactions.checkpoint().tombstonesGoneBelow(),
+                markersNeededFrom.getAsLong());
+        return new Compaction(
+                new Compaction.Input(files, contents.config(), sources, plan, transactions, nowMs), context);
+    }
+
+    void keepMarkersFrom(LongSupplier offset) {
+        markersNeededFrom = offset;
+    }
+
+    long markersGoneBelow() {
+        return compactions.markersGoneBelow();
+    }
+
+    boolean replace(Compaction.Replacement replacement, long nowMs) throws IOException {
+        boolean isPlaced = compactions.swapIn(replacement, contents.segments(), discarded, nowMs);
+        if (isPlaced) {
+            // The new segment has no index of aborts, so an aborted batch in memory would be read as committed.
+            contents.tail().dropBelow(replacement.old().getLast().nextOffset());
+        }
+        contents.segmentsChanged();
+        contents.publish();
+        if (isPlaced) {
+            // A snapshot at the log start may be all that is known of the producers before it.
+            long from = Math.max(replacement.old().getFirst().baseOffset(), start.offset());
+            flushTracker.merged(from, replacement.old().getLast().nextOffset());
+        }
+        return isPlaced;
+    }
+
+    void compacted(Compaction.Result result) throws IOException {
+        compactions.compacted(result, contents.truncations());
+    }
+
+    CompactionCheckpoint compactionCheckpoint() {
+        return compactions.checkpoint();
+    }
+
+    long compactionReach() {
+        return Math.max(compactingBelow, compactions.checkpoint().cleanedTo());
+    }
+
+    List<FileDeletionTask> takeDiscarded() {
+        List<FileDeletionTask> taken = List.copyOf(discarded);
+        discarded.clear();
+        return taken;
+    }
+}

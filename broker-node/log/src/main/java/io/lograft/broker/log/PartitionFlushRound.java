@@ -1,0 +1,124 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.journal.JournalWrite;
+import io.lograft.broker.log.state.EpochHistory;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One round of fsyncs for one partition. {@link PartitionLog#beginFlush} creates it on the partition's loop, and a
+ * flush thread runs it. It is then passed to {@link PartitionLog#completeFlush} on the loop, whether it failed or not.
+ * Each partition has at most one round in flight, independent of other partitions.
+ *
+ * <p>A round that has a {@link #journalWrite} need not be run once that write is durable in the log directory's
+ * journal, the file through which its partitions share one fsync.
+ */
+public final class PartitionFlushRound {
+
+    /**
+     * The files and state that the round makes durable.
+     *
+     * @param endOffset log end when it began
+     * @param active the segment that was written to then
+     * @param activeBytes its size then
+     * @param truncations how often the log had been truncated by then
+     * @param files to be forced, in this order
+     * @param sealed segments that are durable with all their files after it
+     * @param epochs history to be written; null where the file has it
+     * @param names count of the new names so far, all durable after it; equal to {@code namesBefore} if none is new
+     */
+    record Work(
+            long endOffset,
+            Segment active,
+            int activeBytes,
+            long truncations,
+            List<LogFile> files,
+            List<Segment> sealed,
+            EpochHistory epochs,
+            long names,
+            long namesBefore,
+            PartitionJournalLink.Change marks) {}
+
+    private final PartitionFiles directory;
+    private final Work work;
+    /** The page cache to free after the round; null for none. */
+    private final FollowerPageCacheEvictor.Eviction eviction;
+
+    private final Optional<JournalWrite> journalWrite;
+    private boolean hasMarked;
+    private boolean hasRun;
+
+    PartitionFlushRound(
+            PartitionFiles directory,
+            Work work,
+            Optional<JournalWrite> journalWrite,
+            FollowerPageCacheEvictor.Eviction eviction) {
+        this.journalWrite = journalWrite;
+        this.eviction = eviction;
+        this.directory = directory;
+        this.work = work;
+    }
+
+    /** Returns the offset below which all records are durable after the round. */
+    public long endOffset() {
+        return work.endOffset();
+    }
+
+    /**
+     * Returns the write by which the write-ahead journal can make this round's batches durable, or empty if the journal
+     * cannot be used.
+     */
+    public Optional<JournalWrite> journalWrite() {
+        return journalWrite;
+    }
+
+    /**
+     * Fsyncs the files. After any failure other than a full disk, the log directory cannot be trusted. The round is
+     * void if a truncation or a new log start has closed a file meanwhile.
+     */
+    public void run() throws IOException {
+        try {
+            for (LogFile file : work.files()) {
+                file.force();
+            }
+            hasMarked = work.marks().apply(directory);
+        } catch (ClosedChannelException closedMeanwhile) {
+            return;
+        }
+        if (work.epochs() != null) {
+            directory.writeEpochs(work.epochs());
+        } else if (work.names() != work.namesBefore()
+                || hasMarked
+                || work.marks().ending() != null) {
+            directory.store().syncDirectory(directory.directory());
+        }
+        hasRun = true;
+    }
+
+    /** Frees the page cache of what a follower has flushed. After {@link #run}; nothing has to wait for it. */
+    public void evict() {
+        if (eviction != null) {
+            eviction.file().evict(eviction.bytes());
+        }
+    }
+
+    /** Returns true if this round has run to its end, or the write-ahead journal has made its batches durable. */
+    public boolean isDone() {
+        return hasRun || journalWrite.filter(JournalWrite::isDurable).isPresent();
+    }
+
+    boolean hasRun() {
+        return hasRun;
+    }
+
+    boolean hasMarked() {
+        return hasMarked;
+    }
+
+    Work work() {
+        return work;
+    }
+}

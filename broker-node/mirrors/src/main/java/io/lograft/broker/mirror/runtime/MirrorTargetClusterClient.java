@@ -1,0 +1,39 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The calls that a mirror makes to the brokers of its target (local) cluster, including this broker: to report and
+ * verify copied partitions, and to read and set the offsets of groups and queues. Thread-safe. Every future completes
+ * in limited time, or fails with a {@link RequestFailedException}.
+ */
+public interface MirrorTargetClusterClient {
+
+    CompletableFuture<ReportCopiesResponse> report(BrokerId broker, String mirror);
+
+    /** Has a partition's leader compare its records with those of the source. */
+    CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request);
+
+    CompletableFuture<Map<PartitionId, Long>> committed(String group);
+
+    /** Fails with GROUP_NOT_EMPTY if the group has members. */
+    CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets);
+
+    /** Creates the queue if it is missing, and returns its topics. Fails with GROUP_NOT_EMPTY if it has workers. */
+    CompletableFuture<List<String>> prepareQueue(String queue);
+
+    /** Returns the offset below which every record is finished, or -1 if the queue has not started on the partition. */
+    CompletableFuture<Long> queueStart(String queue, PartitionId partition);
+
+    /** Fails with GROUP_NOT_EMPTY if the queue has workers. */
+    CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts);
+}

@@ -1,0 +1,28 @@
+package io.lograft.broker.mirror;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class MirrorOffsetSyncPhaseTest {
+    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST);
+    private final List<PartitionId> read =
+            List.of(new PartitionId(model.link("a").topic(), 0));
+
+    @Test
+    void theRegularCopyGivesWayToTheLastOneOfAPromotion() {
+        assertThatCode(() -> MirrorOffsetSyncPhase.REGULAR.requireAllowed(read, model.image()))
+                .doesNotThrowAnyException();
+
+        var unused = model.promote().until(MirrorChangeOverEffect.CopyOffsets.class::isInstance);
+
+        assertThatThrownBy(() -> MirrorOffsetSyncPhase.REGULAR.requireAllowed(read, model.image()))
+                .hasMessageContaining("has stopped their topics");
+        assertThatCode(() -> MirrorOffsetSyncPhase.LAST.requireAllowed(read, model.image()))
+                .doesNotThrowAnyException();
+    }
+}

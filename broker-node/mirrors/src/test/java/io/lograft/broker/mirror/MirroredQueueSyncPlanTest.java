@@ -1,0 +1,74 @@
+package io.lograft.broker.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.mirror.SourceClusterClient.GroupState;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The queue works on "a", and writes one result to "b" for each job. */
+final class MirroredQueueSyncPlanTest {
+    private static final TopicPartition JOBS = new TopicPartition("a", 0);
+    private static final TopicPartition RESULTS = new TopicPartition("b", 0);
+
+    private final ModelChangeOver model = new ModelChangeOver(MetadataVersion.LATEST);
+    private final PartitionId jobs = new PartitionId(model.link("a").topic(), 0);
+    private final MirrorOffsetBarrier barrier = new MirrorOffsetBarrier();
+
+    @Test
+    void aQueueBeginsAtTheFirstRecordUntilItsResultsAreCopied() {
+        read(10, Map.of());
+
+        assertThat(copy(9).resets(Map.of(jobs, -1L))).isEqualTo(Map.of(jobs, 0L));
+        assertThat(copy(9).resets(Map.of(jobs, 4L))).as("an earlier copy").isEmpty();
+        assertThat(copy(10).resets(Map.of(jobs, 0L))).isEqualTo(Map.of(jobs, 10L));
+        assertThat(copy(10).resets(Map.of(jobs, 10L))).isEmpty();
+    }
+
+    @Test
+    void aQueueGoesBackWithItsSourceAndWithItsResults() {
+        read(10, Map.of());
+        assertThat(copy(10).resets(Map.of(jobs, 15L))).isEqualTo(Map.of(jobs, 10L));
+
+        read(20, Map.of());
+        assertThat(copy(19).starts()).isEqualTo(Map.of(jobs, 10L));
+        assertThat(copy(3).resets(Map.of(jobs, 10L))).isEqualTo(Map.of(jobs, 0L));
+    }
+
+    @Test
+    void settingsThatCannotWorkHereAreNamed() {
+        read(0, Map.of("share.order", "odd", "streams.x", "1", "errors.deadletterqueue.topic.name", "dead"));
+
+        assertThat(copy(0).settings()).containsOnlyKeys("errors.deadletterqueue.topic.name");
+        assertThat(copy(0).notes().toString()).contains("value of share.order", "dead-letter topic dead");
+    }
+
+    @Test
+    void aQueueThatReadsOtherTopicsHereIsNotChanged() {
+        MirroredQueueSyncPlan.requireOwnTopics(model.image(), ModelChangeOver.MIRROR, List.of("a", "b", "deleted"));
+
+        assertThatThrownBy(() -> MirroredQueueSyncPlan.requireOwnTopics(model.image(), "another", List.of("a")))
+                .hasMessageContaining("that this mirror does not copy");
+    }
+
+    private void read(long finished, Map<String, String> settings) {
+        GroupState queue = new GroupState(
+                true, Map.of(JOBS, new SourceClusterClient.Position(finished, "")), GroupState.Kind.QUEUE, settings);
+        barrier.add(new MirrorOffsetBarrier.Snapshot(
+                0,
+                new TreeMap<>(Map.of("mail", queue)),
+                new TreeMap<>(Map.of(JOBS, 100L, RESULTS, finished)),
+                Map.of()));
+    }
+
+    private MirroredQueueSyncPlan copy(long resultCount) {
+        return MirroredQueueSyncPlan.all(model.image(), barrier, snapshot -> Map.of(JOBS, 100L, RESULTS, resultCount))
+                .get("mail");
+    }
+}

@@ -1,0 +1,68 @@
+package io.lograft.broker.rest;
+
+import io.lograft.broker.http.WebResponse;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.WorkAction;
+
+/**
+ * The REST endpoints through which consumers of a queue (share group) receive records, and then acknowledge, retry,
+ * reject or release them, or renew their acquisition locks. The endpoints keep no state. Each record comes with a
+ * receipt that identifies its delivery, so the consumer may report the outcome to any broker.
+ */
+final class RestQueueEndpoints {
+    private static final WebResponse NO_CONTENT = WebResponse.of(204, "application/json", "");
+
+    private RestQueueEndpoints() {}
+
+    static WebResponse receive(RestRequestContext call) {
+        RestParameters given = call.parameters();
+        given.addFieldsOf(call.request().content());
+        ReceiveOneRequest.Builder request = ReceiveOneRequest.newBuilder()
+                .setQueue(call.name())
+                .setMaxWaitMs(given.number("timeout", 1, RestRecordReader.WAIT_MS_MAX)
+                        .orElse(0L)
+                        .intValue());
+        given.all("topic").forEach(topic -> request.addTopics(topic.toStringUtf8()));
+        ReceiveOneResponse received = call.invoke(LogServiceGrpc.getReceiveOneMethod(), request.build());
+        if (!received.hasRecord()) {
+            // The warning names the queue, and a header takes only printable ASCII.
+            String warning = received.getWarning().replaceAll("[^ -~]", "?");
+            return warning.isEmpty() ? NO_CONTENT : NO_CONTENT.with("Lograft-Warning", warning);
+        }
+        return JsonBodies.response(200, json -> {
+            json.writeStartObject();
+            json.writeStringField("receipt", received.getReceipt());
+            json.writeNumberField("attempt", received.getAttempt());
+            json.writeFieldName("record");
+            call.render(json, received.getRecord());
+            json.writeEndObject();
+        });
+    }
+
+    static WebResponse settle(RestRequestContext call) {
+        RestParameters given = call.parameters();
+        given.addFieldsOf(call.request().content());
+        SettleOneRequest.Builder request = SettleOneRequest.newBuilder()
+                .setQueue(call.name())
+                .setReceipt(given.text("receipt").orElseThrow(() -> RestParameters.missing("receipt")))
+                .setAction(action(given.text("action").orElse("")))
+                .setReason(given.text("reason").orElse(""));
+        given.number("pause_ms", 0, Long.MAX_VALUE).ifPresent(request::setPauseMs);
+        call.invoke(LogServiceGrpc.getSettleOneMethod(), request.build());
+        return WebResponse.of(200, "application/json", "{}\n");
+    }
+
+    private static WorkAction action(String word) {
+        return switch (word) {
+            case "ack" -> WorkAction.WORK_ACTION_ACK;
+            case "retry" -> WorkAction.WORK_ACTION_RETRY;
+            case "reject" -> WorkAction.WORK_ACTION_REJECT;
+            case "renew" -> WorkAction.WORK_ACTION_RENEW;
+            case "release" -> WorkAction.WORK_ACTION_UNTRIED;
+            default -> throw RestErrorException.invalid("action must be ack, retry, reject, renew or release");
+        };
+    }
+}

@@ -1,0 +1,416 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.retention.LogSnapshotForUpload;
+import io.lograft.broker.remote.RemoteUploadPhase.Building;
+import io.lograft.broker.remote.RemoteUploadPhase.Changing;
+import io.lograft.broker.remote.RemoteUploadPhase.Committing;
+import io.lograft.broker.remote.RemoteUploadPhase.Idle;
+import io.lograft.broker.remote.RemoteUploadPhase.ManifestLost;
+import io.lograft.broker.remote.RemoteUploadPhase.Storing;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The tiered storage state machine of one partition's leader, for one leader epoch. It decides when to upload and
+ * expire objects. Such a change normally stores a new manifest (the list of the partition's objects), and then commits
+ * a pointer to that manifest to the cluster metadata. Dropping all objects needs only the commit.
+ * {@link RemoteUploadPhase} has the steps.
+ *
+ * <p>A failed object upload is abandoned, and left to the {@link RemoteGarbageCollector}. Storing and committing a
+ * manifest are retried until the metadata shows the pointer, because a commit without a response may still take effect.
+ *
+ * <p>The caller carries out the I/O actions. Only one is in flight at a time, and each starts on a tick. Owned by: the
+ * caller's event loop.
+ */
+public final class RemoteLogStateMachine {
+    private static final long BACKOFF_MS_MAX = 15_000;
+    private static final long SEARCH_BACKOFF_MS_MAX = 3_600_000;
+
+    /** The effect, if any, whose result is outstanding. */
+    private sealed interface InFlight {
+        record Nothing() implements InFlight {}
+
+        record Awaiting(RemoteLogEffect effect) implements InFlight {}
+
+        /** The pointer changed while the effect was in flight, so its result is ignored. */
+        record Outdated() implements InFlight {}
+    }
+
+    private final RemoteObjectKeys keys;
+    private final RemoteLogLimits limits;
+    private final LongSupplier random;
+    private final RemoteGarbageCollector collector;
+    private final RemoteRetryBackoff backoff = new RemoteRetryBackoff(BACKOFF_MS_MAX);
+
+    /** A search for the objects of a lost manifest opens many of them, so it is repeated seldom. */
+    private final RemoteRetryBackoff searchBackoff = new RemoteRetryBackoff(SEARCH_BACKOFF_MS_MAX);
+
+    private RemoteLogRecord pointer;
+
+    /** The manifest that the pointer names; empty if it names none, or until it is loaded. */
+    private Optional<RemoteManifest> manifest = Optional.empty();
+
+    private RemoteUploadPhase phase = new Idle();
+    private InFlight inFlight = new InFlight.Nothing();
+    /** The last step has failed, and expiry has not been considered since. */
+    private boolean hasFailed;
+
+    /** The records below have waited for a whole interval or are asked for, and are uploaded even if they take several objects. */
+    private long overdueOffset;
+
+    /** The log end offset at the first tick. */
+    private long inheritedEnd = Long.MAX_VALUE;
+
+    private long dueSinceMs = Long.MAX_VALUE;
+    private OptionalLong expiredBelow = OptionalLong.empty();
+
+    /** {@code random} makes keys unique. */
+    public RemoteLogStateMachine(
+            RemoteLogRecord pointer, RemoteObjectKeys keys, RemoteLogLimits limits, LongSupplier random, long nowMs) {
+        this.pointer = pointer;
+        this.keys = keys;
+        this.limits = limits;
+        this.random = random;
+        this.collector = new RemoteGarbageCollector(keys, limits, nowMs);
+    }
+
+    /** Takes one event; appends what is to be done to {@code effects}. */
+    public void on(RemoteLogEvent event, long nowMs, List<RemoteLogEffect> effects) {
+        if (event instanceof RemoteLogEvent.Tick tick) {
+            RemoteUploadPolicy policy = new RemoteUploadPolicy(tick, limits);
+            inheritedEnd =
+                    Math.min(inheritedEnd, tick.log().segments().getLast().nextOffset());
+            applyPointer(tick.pointer(), nowMs);
+            expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
+            dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
+            if (inFlight instanceof InFlight.Nothing) {
+                cleanUp(nowMs).or(() -> advance(policy, nowMs)).ifPresent(effect -> {
+                    inFlight = new InFlight.Awaiting(effect);
+                    effects.add(effect);
+                });
+            }
+        } else {
+            if (inFlight instanceof InFlight.Awaiting(RemoteLogEffect effect)) {
+                onResult(effect, event, nowMs);
+            }
+            inFlight = new InFlight.Nothing();
+        }
+    }
+
+    /**
+     * Returns the offset below which retention would delete as of the last tick, ignoring holds. Empty if the replica's
+     * own retention applies.
+     */
+    public OptionalLong expiredBelow() {
+        return expiredBelow;
+    }
+
+    /** Makes the records below this offset due for upload at the next tick, because a restore point needs them. */
+    public void requestUploadBelow(long belowOffset) {
+        overdueOffset = Math.max(overdueOffset, belowOffset);
+    }
+
+    /** Returns how long an upload has been due without being committed, or 0 if none is due. */
+    public long overdueMs(long nowMs) {
+        return dueSinceMs == Long.MAX_VALUE ? 0 : nowMs - dueSinceMs;
+    }
+
+    // ---- the pointer
+
+    private void applyPointer(RemoteLogRecord committed, long nowMs) {
+        if (committed.equals(pointer)) {
+            return;
+        }
+        if (phase instanceof Changing change && committed.equals(change.pointer())) {
+            discardDropped(change.manifest(), nowMs);
+            manifest = change.manifest().map(RemoteLogEffect.StoreManifest::manifest);
+        } else {
+            // A restore has set the pointer, or the quorum has when uploads were turned off.
+            forgetManifest(nowMs);
+        }
+        pointer = committed;
+        phase = new Idle();
+        if (inFlight instanceof InFlight.Awaiting) {
+            inFlight = new InFlight.Outdated();
+        }
+        backoff.succeeded();
+    }
+
+    private void forgetManifest(long nowMs) {
+        manifest = Optional.empty();
+        collector.forget(nowMs);
+    }
+
+    private void discardDropped(Optional<RemoteLogEffect.StoreManifest> next, long nowMs) {
+        if (pointer.hasManifest()) {
+            collector.discard(pointer.manifestKey(), nowMs);
+        }
+        if (next.isEmpty()) {
+            collector.sweepSoon(nowMs);
+            return;
+        }
+        Set<String> kept = keysOf(next.get().manifest().entries());
+        next.get().page().ifPresent(page -> kept.addAll(keysOf(page.objects())));
+        for (RemoteObject entry : entries()) {
+            if (!kept.contains(entry.key())) {
+                collector.discard(entry.key(), nowMs);
+                if (entry.isPage()) {
+                    collector.sweepSoon(nowMs);
+                }
+            }
+        }
+    }
+
+    private List<RemoteObject> entries() {
+        return manifest.map(RemoteManifest::entries).orElse(List.of());
+    }
+
+    private static Set<String> keysOf(List<RemoteObject> entries) {
+        return entries.stream().map(RemoteObject::key).collect(Collectors.toCollection(HashSet::new));
+    }
+
+    // ---- decisions
+
+    private Optional<RemoteLogEffect> cleanUp(long nowMs) {
+        boolean isSettled = phase instanceof Idle && !needsManifest();
+        return isSettled && collector.isSweepDue(nowMs)
+                ? Optional.of(new RemoteLogEffect.ListKeys(keys.prefix(), entries()))
+                : collector.deletion(nowMs);
+    }
+
+    private boolean needsManifest() {
+        return pointer.hasManifest() && manifest.isEmpty();
+    }
+
+    private Optional<RemoteLogEffect> advance(RemoteUploadPolicy policy, long nowMs) {
+        if (!backoff.isOver(nowMs)) {
+            return Optional.empty();
+        }
+        if (phase instanceof Committing committing) {
+            Check.equal(
+                    committing.pointer().generation(),
+                    pointer.generation() + 1,
+                    "the generation of a remote log's commit");
+            return Optional.of(new RemoteLogEffect.Commit(committing.pointer()));
+        }
+        if (policy.shouldDropManifest()
+                || (phase instanceof ManifestLost && pointer.extent().isBackup())) {
+            return Optional.of(dropAllObjects(RemoteExtent.NONE));
+        }
+        if (!pointer.hasManifest() && !policy.copies()) {
+            // The replica has its ordinary retention again, and a first commit would bring deleted records back.
+            abandon(nowMs);
+            return Optional.empty();
+        }
+        OptionalLong start = hasFailed ? policy.startBeyondAllObjects() : OptionalLong.empty();
+        hasFailed = false;
+        if (start.isPresent()) {
+            return Optional.of(dropAllObjects(RemoteExtent.emptyAt(start.getAsLong())));
+        }
+        return switch (phase) {
+            case Idle idle ->
+                needsManifest()
+                        ? Optional.of(new RemoteLogEffect.LoadManifest(pointer.manifestKey()))
+                        : begin(policy, nowMs);
+            case ManifestLost lost -> Optional.of(searchObjects(nowMs));
+            case Building building -> continueBuilding(building, policy, nowMs);
+            case Changing change -> change.manifest().map(RemoteLogEffect.class::cast);
+        };
+    }
+
+    private RemoteLogEffect searchObjects(long nowMs) {
+        phase = new Idle();
+        forgetManifest(nowMs);
+        return new RemoteLogEffect.FindObjects(keys.prefix(), pointer.extent());
+    }
+
+    /** This needs no store, so it also frees a partition from one that is down or lost. */
+    private RemoteLogEffect dropAllObjects(RemoteExtent left) {
+        RemoteLogRecord next = new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", left);
+        phase = new Committing(next, Optional.empty());
+        return new RemoteLogEffect.Commit(next);
+    }
+
+    private Optional<RemoteLogEffect> begin(RemoteUploadPolicy policy, long nowMs) {
+        LogSnapshotForUpload log = policy.tick().log();
+        RemoteManifestBuilder present = pointer.extent().hasRecords()
+                ? new RemoteManifestBuilder(manifest.orElseThrow())
+                : emptyBuilder(policy);
+        // A start that was committed without the store has to reach the bucket too, for a restore.
+        boolean isBucketOutdated = manifest.map(
+                        stored -> !stored.topic().equals(policy.tick().topic()))
+                .orElse(pointer.extent().startOffset() > 0);
+        if (isBucketOutdated || policy.startOffset(present) > present.startOffset()) {
+            return Optional.of(propose(present, policy, nowMs));
+        }
+        if (!entries().isEmpty() && entries().getFirst().isPage()) {
+            return Optional.of(new RemoteLogEffect.LoadPage(entries().getFirst()));
+        }
+        if (policy.wantsBackup() && log.highWatermark() < inheritedEnd) {
+            // The log may have been compacted for records that this new leader does not know as committed yet.
+            return Optional.empty();
+        }
+        if (policy.isRewriteDue(present, isUploadDue(policy), keys.prefix())) {
+            return Optional.of(upload(new Building(emptyBuilder(policy), log.stableOffset()), log));
+        }
+        if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {
+            present.continueFrom(log);
+            overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
+            // A part of a compacted log lacks the keys whose newer values are in the rest.
+            long endOffset = present.isBackup() ? log.stableOffset() : present.endOffset() + 1;
+            return Optional.of(upload(new Building(present, endOffset), log));
+        }
+        return policy.tick().isTailPending() ? finishTail(present, policy, nowMs) : Optional.empty();
+    }
+
+    /** Uploads end below uncommitted records and open transactions. So both have ended once they reach the log's end. */
+    private Optional<RemoteLogEffect> finishTail(RemoteManifestBuilder present, RemoteUploadPolicy policy, long nowMs) {
+        long endOffset = policy.tick().log().segments().getLast().nextOffset();
+        if (pointer.extent().endOffset() >= endOffset) {
+            return Optional.of(new RemoteLogEffect.ConfirmTail());
+        }
+        // A log whose records have all expired has nothing to upload but the offset at which it continues.
+        return present.endOffset() >= endOffset ? Optional.of(propose(present, policy, nowMs)) : Optional.empty();
+    }
+
+    private RemoteManifestBuilder emptyBuilder(RemoteUploadPolicy policy) {
+        LogSnapshotForUpload log = policy.tick().log();
+        return new RemoteManifestBuilder(
+                policy.wantsBackup(),
+                Math.max(pointer.extent().startOffset(), log.startOffset()),
+                log.tombstonesAppliedBelow());
+    }
+
+    private boolean isUploadDue(RemoteUploadPolicy policy) {
+        long from = Math.max(pointer.extent().endOffset(), policy.tick().log().startOffset());
+        return policy.isUploadDue() || (policy.copies() && from < overdueOffset);
+    }
+
+    private RemoteLogEffect upload(Building building, LogSnapshotForUpload log) {
+        phase = building;
+        RemoteManifestBuilder builder = building.builder();
+        return new RemoteLogEffect.Upload(
+                newKey(RemoteObjectKeys.OBJECT, builder.endOffset()),
+                builder.endOffset(),
+                log.stableOffset(),
+                builder.entries().reversed().stream().findFirst());
+    }
+
+    private Optional<RemoteLogEffect> continueBuilding(Building building, RemoteUploadPolicy policy, long nowMs) {
+        RemoteManifestBuilder builder = building.builder();
+        LogSnapshotForUpload log = policy.tick().log();
+        boolean hasUploaded = building.endOffset() > 0;
+        boolean isInvalid = hasUploaded
+                && (builder.isBackup() != policy.wantsBackup()
+                        || builder.mayMissTombstone(builder.entries().getLast().baseOffset(), log));
+        if (isInvalid) {
+            abandon(nowMs);
+            backoff.failed(nowMs);
+            return Optional.empty();
+        }
+        // A compaction during the uploads may have removed values for records beyond the planned end.
+        boolean isOvertaken = hasUploaded
+                && builder.isBackup()
+                && builder.endOffset() < Math.min(log.compactionReach(), log.stableOffset());
+        return Optional.of(
+                builder.endOffset() < building.endOffset() || isOvertaken
+                        ? upload(building, log)
+                        : propose(builder, policy, nowMs));
+    }
+
+    private RemoteLogEffect propose(RemoteManifestBuilder next, RemoteUploadPolicy policy, long nowMs) {
+        Set<String> dropped = keysOf(next.entries());
+        next.startAt(policy.startOffset(next));
+        dropped.removeAll(keysOf(next.entries()));
+        if (!keysOf(entries()).containsAll(dropped)) {
+            // An object has expired before any manifest named it.
+            collector.sweepSoon(nowMs);
+        }
+        var page = next.fold(limits.pageEntries(), first -> newKey(RemoteObjectKeys.PAGE, first.baseOffset()));
+        RemoteManifest finished = next.build(pointer, policy.tick().topic());
+        String key = newKey(RemoteObjectKeys.MANIFEST, finished.generation());
+        RemoteLogEffect.StoreManifest store = new RemoteLogEffect.StoreManifest(key, finished, page);
+        phase = new Storing(finished.pointer(key), store);
+        return store;
+    }
+
+    /** Gives up what has not been proposed to the quorum. */
+    private void abandon(long nowMs) {
+        if (phase instanceof Building || phase instanceof Storing) {
+            collector.sweepSoon(nowMs);
+            phase = new Idle();
+        }
+    }
+
+    private String newKey(String kind, long number) {
+        return keys.key(kind, number, random.getAsLong());
+    }
+
+    // ---- results
+
+    private void onResult(RemoteLogEffect effect, RemoteLogEvent result, long nowMs) {
+        switch (result) {
+            case RemoteLogEvent.ManifestLoaded loaded -> manifest = Optional.of(loaded.manifest());
+            case RemoteLogEvent.PageLoaded loaded -> {
+                RemoteManifestBuilder builder = new RemoteManifestBuilder(manifest.orElseThrow());
+                builder.unfold(loaded.objects());
+                phase = new Building(builder, 0);
+            }
+            case RemoteLogEvent.ObjectsFound found -> {
+                phase = new Building(new RemoteManifestBuilder(pointer.extent(), 0, found.entries()), 0);
+                searchBackoff.succeeded();
+                collector.sweepSoon(nowMs);
+            }
+            case RemoteLogEvent.Uploaded uploaded ->
+                ((Building) phase).builder().append(uploaded.object(), uploaded.epochs());
+            case RemoteLogEvent.KeysListed listed -> {
+                Set<String> named = keysOf(listed.objects());
+                named.addAll(keysOf(entries()));
+                named.add(pointer.manifestKey());
+                collector.swept(listed.keys(), named, nowMs);
+            }
+            case RemoteLogEvent.Succeeded done -> {
+                if (phase instanceof Storing storing && effect instanceof RemoteLogEffect.StoreManifest) {
+                    phase = new Committing(storing.pointer(), storing.manifest());
+                } else if (effect instanceof RemoteLogEffect.Delete deletion) {
+                    collector.deleted(deletion.keys());
+                }
+            }
+            case RemoteLogEvent.Failed failed -> failed(effect, nowMs);
+            case RemoteLogEvent.Lost lost -> {
+                failed(effect, nowMs);
+                if (effect instanceof RemoteLogEffect.FindObjects) {
+                    searchBackoff.failed(nowMs);
+                }
+                if (effect.readsManifest() && searchBackoff.isOver(nowMs)) {
+                    phase = new ManifestLost();
+                }
+            }
+            case RemoteLogEvent.Tick tick -> throw new IllegalArgumentException("a look is no answer");
+        }
+    }
+
+    private void failed(RemoteLogEffect effect, long nowMs) {
+        if (effect instanceof RemoteLogEffect.ListKeys || effect instanceof RemoteLogEffect.Delete) {
+            // Uploads continue, for example if the credentials lack permission to delete.
+            collector.failed(nowMs);
+            return;
+        }
+        backoff.failed(nowMs);
+        hasFailed = !(effect instanceof RemoteLogEffect.Commit);
+        if (effect instanceof RemoteLogEffect.Upload) {
+            abandon(nowMs);
+        }
+    }
+}

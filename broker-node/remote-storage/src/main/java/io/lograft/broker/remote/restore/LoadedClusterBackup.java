@@ -1,0 +1,184 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.backup.MetadataBackupWriter;
+import io.lograft.broker.remote.format.BackedUpGroupOffset;
+import io.lograft.broker.remote.format.BackupObjectKeys;
+import io.lograft.broker.remote.format.NewestBackup;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.legacy.LegacyOffsetBackupSet;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The newest readable backups of one cluster's metadata, offsets and schemas, as loaded for a restore.
+ *
+ * @param groups the groups' offsets in the legacy backup format. Like {@code queues}, it is empty if there is a restore
+ *     point, which holds the positions of all groups and queues
+ * @param schemasClusterId the cluster that has saved the schemas. If the backed-up cluster has saved none yet, this is
+ *     a cluster from which it was restored
+ * @param notes sentences about backups that could not be read
+ */
+record LoadedClusterBackup(
+        MetadataBackup metadata,
+        NewestBackup<RestorePoint> point,
+        LegacyOffsetBackupSet groups,
+        LegacyOffsetBackupSet queues,
+        Optional<SchemasBackup> schemas,
+        String schemasClusterId,
+        List<String> notes) {
+    /** A client may commit any number, and a gap takes a segment for every 2^31 offsets. */
+    private static final long PLAUSIBLE_OFFSET_MAX = 1L << 38;
+
+    /** A backup of the cluster with this id. */
+    private record Owned<T>(String clusterId, NewestBackup<T> backup) {}
+
+    /** The metadata's backups, the oldest first. */
+    static CompletableFuture<List<BackupObjectKeys.Version>> versions(RestoreBucketLister bucket, String clusterId) {
+        return bucket.store()
+                .listAll(BackupObjectKeys.METADATA.prefix(clusterId))
+                .thenApply(BackupObjectKeys::versions);
+    }
+
+    static CompletableFuture<NewestBackup<MetadataBackup>> metadataOf(RestoreBucketLister bucket, String clusterId) {
+        return versions(bucket, clusterId)
+                .thenCompose(versions -> NewestBackup.among(bucket.store(), versions, MetadataBackupWriter::decode));
+    }
+
+    static CompletableFuture<LoadedClusterBackup> read(RestoreBucketLister bucket, String clusterId) {
+        return metadataOf(bucket, clusterId).thenCompose(newest -> {
+            MetadataBackup metadata = checked(newest, clusterId);
+            var point = ownOrInherited(bucket, metadata.image(), image -> pointOf(bucket, image))
+                    .thenApply(Owned::backup);
+            // A source that still runs saves the schemas before the point that needs them.
+            var schemas = point.thenCompose(
+                    found -> ownOrInherited(bucket, metadata.image(), image -> schemasOf(bucket, image.clusterId())));
+            var groups = point.thenCompose(found -> inPlaceOf(found, bucket, clusterId, BackupObjectKeys.GROUPS));
+            var queues = point.thenCompose(found -> inPlaceOf(found, bucket, clusterId, BackupObjectKeys.QUEUES));
+            return CompletableFuture.allOf(schemas, groups, queues)
+                    .thenApply(all -> of(newest, point.join(), groups.join(), queues.join(), schemas.join()));
+        });
+    }
+
+    /** A cluster without a restore point may have the older backups of its coordinators. */
+    private static CompletableFuture<LegacyOffsetBackupSet> inPlaceOf(
+            NewestBackup<RestorePoint> point, RestoreBucketLister bucket, String clusterId, BackupObjectKeys kind) {
+        return point.content().isPresent()
+                ? CompletableFuture.completedFuture(LegacyOffsetBackupSet.NONE)
+                : LegacyOffsetBackupSet.read(bucket.store(), clusterId, kind);
+    }
+
+    private static LoadedClusterBackup of(
+            NewestBackup<MetadataBackup> metadata,
+            NewestBackup<RestorePoint> point,
+            LegacyOffsetBackupSet groups,
+            LegacyOffsetBackupSet queues,
+            Owned<SchemasBackup> schemas) {
+        List<String> notes = Stream.of(
+                        metadata.notes(),
+                        point.notes(),
+                        groups.notes(),
+                        queues.notes(),
+                        schemas.backup().notes())
+                .flatMap(List::stream)
+                .toList();
+        return new LoadedClusterBackup(
+                metadata.content().orElseThrow(),
+                point,
+                groups,
+                queues,
+                schemas.backup().content(),
+                schemas.clusterId(),
+                notes);
+    }
+
+    /** Until a restored cluster has saved offsets or schemas of its own, those that it has come from still hold. */
+    private static <T> CompletableFuture<Owned<T>> ownOrInherited(
+            RestoreBucketLister bucket,
+            ClusterImage image,
+            Function<ClusterImage, CompletableFuture<NewestBackup<T>>> newest) {
+        return newest.apply(image).thenCompose(found -> {
+            CompletableFuture<Owned<T>> own = CompletableFuture.completedFuture(new Owned<>(image.clusterId(), found));
+            Optional<String> source = image.remote().origin().map(OriginRecord::source);
+            if (source.isEmpty()
+                    || found.content().isPresent()
+                    || !found.notes().isEmpty()
+                    || !image.supports(Feature.RESTORE_POINTS)) {
+                return own;
+            }
+            return metadataOf(bucket, source.get())
+                    .thenCompose(former -> former.content()
+                            .map(saved -> ownOrInherited(bucket, saved.image(), newest))
+                            .orElse(own));
+        });
+    }
+
+    /** Restored metadata may have an older version again. The cluster's restore points are outdated then. */
+    static CompletableFuture<NewestBackup<RestorePoint>> pointOf(RestoreBucketLister bucket, ClusterImage image) {
+        return !image.supports(Feature.RESTORE_POINTS)
+                ? CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()))
+                : NewestBackup.in(
+                        bucket.store(), BackupObjectKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode);
+    }
+
+    private static CompletableFuture<NewestBackup<SchemasBackup>> schemasOf(
+            RestoreBucketLister bucket, String clusterId) {
+        return NewestBackup.in(bucket.store(), BackupObjectKeys.SCHEMAS.prefix(clusterId), SchemasBackup::decode);
+    }
+
+    private static MetadataBackup checked(NewestBackup<MetadataBackup> newest, String clusterId) {
+        MetadataBackup metadata = newest.content()
+                .orElseThrow(
+                        () -> RestoreFailures.failed("cluster " + clusterId + " has no readable backup of its metadata"
+                                + newest.notes().stream()
+                                        .findFirst()
+                                        .map(why -> ": " + why)
+                                        .orElse("")));
+        String savedId = metadata.image().clusterId();
+        if (!savedId.equals(clusterId)) {
+            throw RestoreFailures.failed("the backup below " + clusterId + "/ is that of cluster " + savedId
+                    + "; its keys must keep their names");
+        }
+        return metadata;
+    }
+
+    ClusterImage image() {
+        return metadata.image();
+    }
+
+    /**
+     * The newest cluster whose restore all parts know of. The schemas may be an ancestor's, and the metadata may have been
+     * saved before their own cluster's restore began.
+     */
+    Optional<String> lastKnownRestore() {
+        return image().remote().origin().map(origin -> schemasClusterId);
+    }
+
+    /** When the newest offsets were saved; 0 if there are none. */
+    long offsetsMs() {
+        return Math.max(point.timeMs(), Math.max(groups.timeMs(), queues.timeMs()));
+    }
+
+    /** How far each partition is known to have come. For one without uploads, that may be far beyond its restored end. */
+    ToLongFunction<PartitionId> reachedOffsets() {
+        Map<PartitionId, Long> read = Stream.concat(
+                        point.content().stream().flatMap(saved -> Stream.of(saved.groups(), saved.queues())),
+                        Stream.of(groups.offsets(), queues.offsets()))
+                .flatMap(List::stream)
+                .filter(saved -> saved.offset() <= PLAUSIBLE_OFFSET_MAX)
+                .collect(Collectors.toMap(BackedUpGroupOffset::partition, BackedUpGroupOffset::offset, Math::max));
+        return id -> Math.max(
+                read.getOrDefault(id, 0L), image().remote().log(id).extent().endOffset());
+    }
+}

@@ -1,0 +1,57 @@
+package io.lograft.broker.remote.restore;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/**
+ * Numbers the cluster restores that are made from one remote storage bucket. Each number is stored as the key
+ * {@code CLUSTER/restored/NUMBER}.
+ *
+ * <p>A restored cluster skips its offsets and schema ids forward to avoid reusing any. But one backup may be restored
+ * twice, and does not show which values the first restored cluster has used. So the cluster skips once for each
+ * restore, including its own, since the last one that the backup knows of.
+ */
+record RestoreNumberAllocator(RestoreBucketLister bucket) {
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,6}");
+
+    static String prefix(String clusterId) {
+        return clusterId + "/restored/";
+    }
+
+    /**
+     * Numbers the restore of this cluster, unless an earlier attempt has, and returns its count of jumps.
+     *
+     * @param since the newest cluster whose jump the backup has; empty if it has none
+     */
+    CompletableFuture<Integer> claim(String clusterId, Optional<String> since) {
+        return numberOf(clusterId)
+                .thenCompose(own -> own > 0 ? CompletableFuture.completedFuture(own) : takeNext(clusterId))
+                .thenCompose(own -> since.map(this::numberOf)
+                        .orElse(CompletableFuture.completedFuture(0))
+                        .thenApply(source -> Math.max(1, own - source)));
+    }
+
+    private CompletableFuture<Integer> takeNext(String clusterId) {
+        return bucket.directories()
+                .thenCompose(clusters -> AsyncLoops.each(clusters, RestoreBucketLister.CONCURRENCY, this::numberOf))
+                .thenApply(taken -> 1 + taken.stream().reduce(0, Math::max))
+                .thenCompose(next -> bucket.store()
+                        .put(prefix(clusterId) + next, List.of(ByteBuffer.allocate(1)))
+                        .thenApply(stored -> next));
+    }
+
+    /** 0 for a cluster that was not restored. */
+    private CompletableFuture<Integer> numberOf(String clusterId) {
+        String prefix = prefix(clusterId);
+        return bucket.store()
+                .list(prefix, "")
+                .thenApply(keys -> keys.stream()
+                        .map(listed -> listed.key().substring(prefix.length()))
+                        .filter(NUMBER.asMatchPredicate())
+                        .map(Integer::valueOf)
+                        .reduce(0, Math::max));
+    }
+}

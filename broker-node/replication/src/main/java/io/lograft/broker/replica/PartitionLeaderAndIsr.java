@@ -1,0 +1,133 @@
+package io.lograft.broker.replica;
+
+import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A partition's leader, epochs and ISR, as given to one of its replicas.
+ *
+ * @param self the local broker
+ * @param selfBrokerEpoch this process's broker epoch; the replica stays idle if the metadata has another epoch for
+ *     {@code self}
+ * @param leader empty while there is none
+ * @param leaderEpoch increases with every new leadership
+ * @param partitionEpoch increases with every change of the partition
+ * @param replicas all replicas in assignment order
+ * @param minimum the ISR size needed to commit: min.insync.replicas, or the replication factor if that is less
+ * @param flushMode whether a record must be flushed to count as replicated
+ * @param lastUncleanEpoch the newest leader epoch that began with an unclean election, -1 for none
+ * @param renamedEpoch the first leader epoch after the topic was restored under another name, 0 if it never was
+ */
+public record PartitionLeaderAndIsr(
+        BrokerId self,
+        long selfBrokerEpoch,
+        Optional<BrokerId> leader,
+        int leaderEpoch,
+        int partitionEpoch,
+        List<Member> replicas,
+        int minimum,
+        FlushMode flushMode,
+        int lastUncleanEpoch,
+        int renamedEpoch) {
+
+    /** Creates the configuration for a topic that was never renamed. */
+    public PartitionLeaderAndIsr(
+            BrokerId self,
+            long selfBrokerEpoch,
+            Optional<BrokerId> leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Member> replicas,
+            int minimum,
+            FlushMode flushMode,
+            int lastUncleanEpoch) {
+        this(
+                self,
+                selfBrokerEpoch,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch,
+                0);
+    }
+
+    public PartitionLeaderAndIsr {
+        replicas = List.copyOf(replicas);
+        if (minimum < 1) {
+            throw new IllegalArgumentException("minimum is " + minimum + ", must be positive");
+        }
+    }
+
+    /**
+     * One replica.
+     *
+     * @param brokerEpoch the broker's present registration
+     * @param inSync member of the confirmed in-sync set
+     * @param eligible outside the in-sync set but known to hold every committed record
+     * @param admissible may be let into the in-sync set: its broker is unfenced and not draining, its directory online,
+     *     and it is healthy or needed
+     */
+    public record Member(BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible) {}
+
+    /** The member with this id, or empty where the broker has no replica. */
+    public Optional<Member> member(BrokerId id) {
+        for (Member member : replicas) {
+            if (member.id().equals(id)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Number of members of the confirmed in-sync set. */
+    public int isrSize() {
+        int size = 0;
+        for (Member member : replicas) {
+            size += member.inSync() ? 1 : 0;
+        }
+        return size;
+    }
+
+    /** Returns true if the metadata names this broker, under its current registration, as the partition's leader. */
+    public boolean isLeader() {
+        return leader.isPresent() && leader.get().equals(self) && isCurrentIncarnation();
+    }
+
+    /** Returns a copy without a leader, for use while the leader may not lead yet. */
+    public PartitionLeaderAndIsr withoutLeader() {
+        return new PartitionLeaderAndIsr(
+                self,
+                selfBrokerEpoch,
+                Optional.empty(),
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch,
+                renamedEpoch);
+    }
+
+    /** Returns true if the local replica is assigned, but neither in sync nor eligible. */
+    public boolean isExpendable() {
+        return member(self).filter(own -> !own.inSync() && !own.eligible()).isPresent();
+    }
+
+    /** Returns true if this broker has a replica, and the metadata has this process's broker epoch for it. */
+    public boolean isCurrentIncarnation() {
+        return member(self).filter(own -> own.brokerEpoch() == selfBrokerEpoch).isPresent();
+    }
+
+    /** Returns true if a replica may not have followed since an unclean election dropped committed records. */
+    boolean mayHaveMissedUncleanElection(BrokerId replica) {
+        return lastUncleanEpoch >= 0
+                && member(replica)
+                        .filter(known -> known.inSync() || known.eligible())
+                        .isEmpty();
+    }
+}

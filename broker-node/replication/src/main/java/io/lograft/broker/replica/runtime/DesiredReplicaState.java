@@ -1,0 +1,64 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.model.BrokerId;
+import io.lograft.model.OffsetGaps;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.Set;
+
+/**
+ * The desired state of one local replica, derived from the cluster metadata.
+ *
+ * @param produce the validation rules for clients' batches
+ * @param joining the followers whose catch-up this replica throttles as leader
+ * @param isInternal a broker created the topic for a coordinator
+ */
+public record DesiredReplicaState(
+        PartitionId id,
+        TopicPartition name,
+        LogConfig log,
+        ProduceRules produce,
+        PartitionLeaderAndIsr configuration,
+        Joining joining,
+        boolean isInternal,
+        RemoteLogConfigAndRange remote,
+        OffsetGaps gaps) {
+
+    /** Creates a specification without remote storage. */
+    public DesiredReplicaState(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionLeaderAndIsr configuration,
+            Joining joining,
+            boolean isInternal) {
+        this(id, name, log, produce, configuration, joining, isInternal, RemoteLogConfigAndRange.NONE, OffsetGaps.NONE);
+    }
+
+    /** Creates a specification without remote storage or throttled followers. */
+    public DesiredReplicaState(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionLeaderAndIsr configuration) {
+        this(id, name, log, produce, configuration, Joining.NONE, false);
+    }
+
+    /**
+     * Replicas that a reassignment adds and that are not in sync yet.
+     *
+     * @param bytesPerSecond what this broker sends in all to such replicas of all its partitions; positive
+     */
+    public record Joining(Set<BrokerId> replicas, long bytesPerSecond) {
+        public static final Joining NONE = new Joining(Set.of(), Long.MAX_VALUE);
+
+        public Joining {
+            replicas = Set.copyOf(replicas);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.statemachine.StateMachineDriver;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs a replica's blocking actions on a disk thread, so that they do not stall the partition's event loop. An action
+ * of the replica state machine (an effect) blocks if it fsyncs or replays a segment.
+ */
+record ReplicaDiskIoOffloader(PartitionLog log, ReplicaTaskExecutor loop)
+        implements StateMachineDriver.Offloader<ReplicaEvent, ReplicaEffect> {
+    @Override
+    public boolean blocks(ReplicaEffect effect) {
+        if (effect instanceof ReplicaEffect.OnLog change) {
+            return needsFsync(change);
+        }
+        return effect instanceof ReplicaEffect.SendFollowing following
+                && ReplicationEffectExecutor.carriesProducers(following);
+    }
+
+    private boolean needsFsync(ReplicaEffect.OnLog change) {
+        return switch (change) {
+            case ReplicaEffect.Append append -> false;
+            case ReplicaEffect.AppendReplicated append -> log.startsWithinFirst((ByteBuffer) append.payload());
+            case ReplicaEffect.AdvanceLogStart start -> log.blocksToStartAt(start.offset());
+            case ReplicaEffect.TruncateTo truncate -> true;
+            case ReplicaEffect.StartOverAt start -> true;
+            case ReplicaEffect.RecordFlushMode mode -> true;
+        };
+    }
+
+    @Override
+    public void offload(Supplier<ReplicaEvent> execution, Consumer<ReplicaEvent> then) {
+        loop.lendLog(execution, then);
+    }
+}

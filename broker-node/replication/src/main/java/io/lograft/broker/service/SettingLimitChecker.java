@@ -1,0 +1,118 @@
+package io.lograft.broker.service;
+
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Finds setting values that exceed what brokers support, so that a client's change can be refused. The quorum itself
+ * accepts such values, because it must replay old log entries unchanged, and because mirrors and restores copy
+ * settings. Pure.
+ */
+public final class SettingLimitChecker {
+    /** How a client's change with an unsupported value is handled. */
+    public enum OnExcess {
+        REFUSE,
+        LOWER;
+
+        public static OnExcess of(EffectiveSettingResolver broker) {
+            return startedWith(broker, ProducedRecordSettingTable.MESSAGE_BYTES_EXCESS)
+                            .equals("lower")
+                    ? LOWER
+                    : REFUSE;
+        }
+    }
+
+    private SettingLimitChecker() {}
+
+    /** Returns a refusal if a topic setting, as written by the user, exceeds a limit. */
+    static Optional<MetadataCommandReply> refusalOfTopic(Map<String, String> written) {
+        return refusal(ofTopic(written));
+    }
+
+    /** Returns a refusal if a broker or group setting exceeds a limit. */
+    static Optional<MetadataCommandReply> refusal(SettingsOwner owner, Map<String, String> written) {
+        return refusal(of(owner, written));
+    }
+
+    /** Returns a refusal if a group's session timeout is outside the range that this broker allows. */
+    public static Optional<MetadataCommandReply> refusalOfSession(
+            EffectiveSettingResolver broker, Map<String, String> written) {
+        Setting<Integer> session = GroupSettingTable.CONSUMER_SESSION;
+        int least = startedWith(broker, GroupSettingTable.GROUP_SESSION_MIN);
+        int most = startedWith(broker, GroupSettingTable.GROUP_SESSION_MAX);
+        return Optional.ofNullable(written.get(session.keys().group()))
+                .filter(value -> isUnderstood(session, value))
+                .map(session::read)
+                .filter(ms -> ms < least || ms > most)
+                .map(ms -> MetadataCommandReply.refused(
+                        ErrorCode.INVALID_CONFIG,
+                        session.keys().group() + "=" + ms + " is not between "
+                                + GroupSettingTable.GROUP_SESSION_MIN.key() + " (" + least + ") and "
+                                + GroupSettingTable.GROUP_SESSION_MAX.key() + " (" + most + ")"));
+    }
+
+    private static <T> T startedWith(EffectiveSettingResolver broker, Setting<T> setting) {
+        return setting.read(broker.startedWith(setting).orElseThrow());
+    }
+
+    /**
+     * A value beyond a limit.
+     *
+     * @param effective the value that holds in its place
+     */
+    public record Excess(String key, String written, String effective) {}
+
+    public static List<Excess> ofTopic(Map<String, String> settings) {
+        Map<String, Setting<?>> known = SettingTable.ofTopics();
+        return excesses(known::get, settings);
+    }
+
+    public static List<Excess> of(SettingsOwner owner, Map<String, String> settings) {
+        return excesses(
+                key -> owner.kind() == SettingsOwner.Kind.GROUP
+                        ? SettingTable.ofGroups().get(key)
+                        : SettingTable.ofBrokers().get(SettingTable.brokerKey(key)),
+                settings);
+    }
+
+    private static List<Excess> excesses(Function<String, Setting<?>> table, Map<String, String> settings) {
+        List<Excess> found = new ArrayList<>();
+        settings.forEach((key, value) -> {
+            Setting<?> setting = table.apply(key);
+            if (setting != null && isUnderstood(setting, value) && setting.isAdjusted(value)) {
+                found.add(new Excess(key, value.strip(), setting.plain(value)));
+            }
+        });
+        return found;
+    }
+
+    /** Returns true if the value is valid user input. The quorum also stores other forms, such as non-Latin digits. */
+    private static boolean isUnderstood(Setting<?> setting, String written) {
+        try {
+            return setting.allows(setting.plain(written));
+        } catch (IllegalArgumentException notUnderstood) {
+            return false;
+        }
+    }
+
+    private static Optional<MetadataCommandReply> refusal(List<Excess> excesses) {
+        return excesses.stream()
+                .findFirst()
+                .map(excess -> MetadataCommandReply.refused(
+                        ErrorCode.INVALID_CONFIG,
+                        excess.key() + "=" + excess.written() + " is beyond what Lograft supports; the limit is "
+                                + excess.effective() + ". Brokers with "
+                                + ProducedRecordSettingTable.MESSAGE_BYTES_EXCESS.key()
+                                + "=lower take that instead"));
+    }
+}

@@ -1,0 +1,392 @@
+package io.lograft.broker.service.read;
+
+import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.ReadCommittedResult;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.replica.FetchDecision;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.broker.service.PartitionLeaderLookup;
+import io.lograft.broker.service.offset.OffsetLookupResult;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
+import io.lograft.model.Isolation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * One consumer's read position in one partition, on the broker. The reader, such as a Kafka or gRPC fetch handler or a
+ * queue, calls {@link #poll}, then {@link #read} if there are records, and then checks {@link #refusal}. No call waits.
+ * Instead, the cursor wakes the reader when the fetch offset is validated, when a slow {@link FetchBatchSource} has the
+ * batches, or, after {@link #watch}, when new records arrive.
+ *
+ * <p>Owned by: the loop that it was opened for.
+ */
+public final class PartitionFetchCursor implements AutoCloseable {
+    private static final long DISK_PAUSE_MS = 100;
+    private static final ReplicaReadBounds UNSEEN = new ReplicaReadBounds(false, -1, -1, -1);
+
+    /** Null if this broker has no replica, and then the cursor is refused from the start. */
+    private final ReplicaRuntime partition;
+
+    private final FetchStartPosition.Style style;
+    private final Isolation isolation;
+    private final PartitionLeaderLookup leaderLookup;
+    private FetchBatchSource source;
+    private final Executor loop;
+    private final Runnable wake;
+    private Phase phase = Phase.JUDGING;
+    private long offset;
+    private int admittedEpoch;
+    private boolean isWatching;
+    /** Whether the cursor reads from a follower, which counts it as a consumer until it ends. */
+    private boolean isAtFollower;
+
+    private boolean isAtLostObject;
+    /** The replica's state at the last poll. */
+    private ReplicaReadBounds view = UNSEEN;
+
+    /** Collected during one read, which may span segments. */
+    private AbortedBatches aborted = AbortedBatches.NONE;
+
+    private Optional<FetchDecision.Refused> refusal = Optional.empty();
+    private Optional<OffsetLookupResult.Found> divergence = Optional.empty();
+
+    private enum Phase {
+        JUDGING,
+        READING,
+        /** The source prepares the batches at the offset. */
+        PREPARING,
+        ENDED
+    }
+
+    /**
+     * Whole batches in order. The first one may begin before the cursor's offset.
+     *
+     * @param slices valid as long as the loan that they were read with; their bytes must not be changed
+     * @param aborted for a reader of committed records, those among the slices that it must skip
+     */
+    public record Batches(List<ByteBuffer> slices, int sizeBytes, AbortedBatches aborted) {
+        static final Batches NONE = new Batches(List.of(), 0, AbortedBatches.NONE);
+    }
+
+    PartitionFetchCursor(
+            ReplicaRuntime partition,
+            FetchStartPosition start,
+            PartitionLeaderLookup leaderLookup,
+            FetchBatchSource source,
+            Executor loop,
+            Runnable wake) {
+        this.partition = partition;
+        this.style = start.style();
+        this.isolation = start.isolation();
+        this.offset = start.offset();
+        this.leaderLookup = leaderLookup;
+        this.source = source;
+        this.loop = loop;
+        this.wake = wake;
+    }
+
+    /** Says that the reader needs only the batch at its offset. See {@link FetchBatchSource#scattered}. */
+    public void expectOneBatch() {
+        source = source.scattered();
+    }
+
+    /** Returns true once the fetch offset has been checked, whether it was accepted or refused. */
+    public boolean isValidated() {
+        return phase != Phase.JUDGING;
+    }
+
+    /** Checks the replica's role and renews the bounds. True if there are records to {@link #read} now. */
+    public boolean poll() {
+        if (phase == Phase.JUDGING || phase == Phase.ENDED) {
+            return false;
+        }
+        ReplicaReadBounds now = partition.view();
+        if (!isStillServed(now)) {
+            sendToLeader();
+            return false;
+        }
+        view = now;
+        return phase == Phase.READING && isBehind();
+    }
+
+    private boolean isStillServed(ReplicaReadBounds now) {
+        return isAtFollower
+                ? now.role() == ReplicaReadBounds.Role.FOLLOWER && now.leaderEpoch() == admittedEpoch
+                : now.isLeader() && (style != FetchStartPosition.Style.STREAM || now.leaderEpoch() == admittedEpoch);
+    }
+
+    /** Returns true if the last poll showed unread records. */
+    public boolean isBehind() {
+        return offset < limit();
+    }
+
+    /** Returns the end offset for this reader, as of the last poll. */
+    public long limit() {
+        return isolation == Isolation.COMMITTED ? view.lastStableOffset() : view.highWatermark();
+    }
+
+    /**
+     * Reads within the bounds of the last poll, and advances. Returns no batch if the read is refused, has to wait, or
+     * is too large.
+     *
+     * @param bytesMax the limit for all batches together, which only the first may exceed
+     * @param hardBytesMax the limit that even the first batch must not exceed
+     */
+    public Batches read(int bytesMax, int hardBytesMax, FetchBufferPool.Loan loan) {
+        ReadCache.Loan memory = loan.ofCache;
+        ReadLimit size = new ReadLimit(bytesMax, hardBytesMax);
+        aborted = AbortedBatches.NONE;
+        try {
+            LogReadResult read = style == FetchStartPosition.Style.STREAM
+                    ? readSegment(offset, size, memory)
+                    : new EmptyBatchSkipper(style == FetchStartPosition.Style.REQUEST)
+                            .read(from -> readSegment(from, size, memory), offset, limit());
+            if (isAtFollower && (read instanceof LogReadResult.OutOfRange || !isStillServed(partition.view()))) {
+                // The leader may still have the offset. Also, a new leader may have caused a truncation since the poll.
+                sendToLeader();
+                return Batches.NONE;
+            }
+            switch (read) {
+                case LogReadResult.Batches batches -> {
+                    if (batches.sizeBytes() <= hardBytesMax) {
+                        offset = batches.nextOffset();
+                        return new Batches(batches.slices(), batches.sizeBytes(), aborted);
+                    }
+                }
+                // Retention has overtaken the reader.
+                case LogReadResult.OutOfRange outside -> refuseBelow(outside.logStartOffset());
+            }
+        } catch (IOException failed) {
+            partition.readFailed(failed);
+            if (isAtFollower) {
+                sendToLeader();
+            } else {
+                refuse(ErrorCode.STORAGE_ERROR, name() + ": " + failed.getMessage());
+            }
+        }
+        return Batches.NONE;
+    }
+
+    private LogReadResult readSegment(long from, ReadLimit size, ReadCache.Loan memory) throws IOException {
+        // A follower sends its readers to the leader for what it does not have itself.
+        FetchBatchSource origin = isAtFollower ? source.local() : source;
+        Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
+        if (preparation.isEmpty()) {
+            Optional<ReadCommittedResult> read = partition.log().isOnlyOnDisk(from)
+                    ? readDisk(origin, from, size, memory)
+                    : Optional.of(readFrom(origin, from, size, limit(), memory));
+            if (read.isPresent()) {
+                return noteAborted(read.get());
+            }
+        }
+        phase = Phase.PREPARING;
+        when(preparation.orElseGet(this::pauseForDisk).handle((done, failure) -> failure), this::prepared);
+        return new LogReadResult.Batches(List.of(), from, 0);
+    }
+
+    /** Reads on a disk thread. Returns empty while the disk does not respond. */
+    private Optional<ReadCommittedResult> readDisk(
+            FetchBatchSource origin, long from, ReadLimit size, ReadCache.Loan memory) throws IOException {
+        long end = limit();
+        ReadCache.Loan branch = memory.branch();
+        try {
+            Optional<ReadCommittedResult> read = partition
+                    .diskThreads()
+                    .consumerReads()
+                    .read(() -> readFrom(origin, from, size, end, branch), branch::close);
+            if (read.isPresent()) {
+                memory.adopt(branch);
+            }
+            return read;
+        } catch (IOException failed) {
+            branch.close();
+            throw failed;
+        }
+    }
+
+    /** Reads from the source at this cursor's isolation level. Any thread. */
+    private ReadCommittedResult readFrom(
+            FetchBatchSource origin, long from, ReadLimit size, long end, ReadCache.Loan memory) throws IOException {
+        return isolation == Isolation.COMMITTED
+                ? origin.readCommitted(partition, from, size, end, memory)
+                : new ReadCommittedResult(origin.read(partition, from, size, end, memory), List.of());
+    }
+
+    private CompletableFuture<Void> pauseForDisk() {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        partition.loop().schedule(DISK_PAUSE_MS, () -> over.complete(null));
+        return over;
+    }
+
+    private LogReadResult noteAborted(ReadCommittedResult committed) {
+        if (!committed.aborted().isEmpty()) {
+            aborted = aborted.and(AbortedBatches.of(committed.aborted()));
+        }
+        return committed.read();
+    }
+
+    /**
+     * Resumes or refuses the cursor after the source's preparation; {@code failure} is null on success. A failure is
+     * not the local disk's, so the replica is not notified.
+     */
+    private void prepared(Throwable failure) {
+        if (failure == null) {
+            phase = Phase.READING;
+        } else {
+            Throwable cause = FutureErrors.unwrap(failure);
+            isAtLostObject = source.isLoss(cause);
+            refuse(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, name() + ": " + cause.getMessage());
+        }
+    }
+
+    /**
+     * Returns true if reading was refused because the cursor's next records are missing from remote storage, or damaged
+     * there.
+     */
+    public boolean isAtLostObject() {
+        return isAtLostObject;
+    }
+
+    /** Why nothing more can be read. */
+    public Optional<FetchDecision.Refused> refusal() {
+        return refusal;
+    }
+
+    /** The end of the last epoch that the log shares with a request's client, if that has read what the log lacks. */
+    public Optional<OffsetLookupResult.Found> divergence() {
+        return divergence;
+    }
+
+    /** Returns the high watermark as of the last poll, like the other bounds, or -1 before the first. */
+    public long highWatermark() {
+        return view.highWatermark();
+    }
+
+    public long lastStableOffset() {
+        return view.lastStableOffset();
+    }
+
+    public long logStartOffset() {
+        return view.logStartOffset();
+    }
+
+    public int leaderEpoch() {
+        return view.leaderEpoch();
+    }
+
+    /** The partition's name for messages. Not for a cursor that was refused when it was opened. */
+    public String name() {
+        return partition.name();
+    }
+
+    /** Counts bytes that were read and are really sent for the partition's metrics. */
+    public void countSent(int bytes) {
+        partition.traffic().fetched(bytes);
+        if (isAtFollower) {
+            partition.followerReaders().countSent(bytes);
+        }
+    }
+
+    /**
+     * Wakes the front whenever the bounds or the leadership change. The caller must poll again to see earlier changes.
+     */
+    public void watch() {
+        if (phase != Phase.ENDED && !isWatching) {
+            isWatching = true;
+            partition.watch(wake);
+        }
+    }
+
+    /** Closes a request's cursor whose reader will not come back for the records after it. */
+    public void leave() {
+        if (phase != Phase.ENDED) {
+            source.leave(partition, offset);
+        }
+        end();
+    }
+
+    @Override
+    public void close() {
+        if (style == FetchStartPosition.Style.STREAM && partition != null) {
+            leave();
+        } else {
+            end();
+        }
+    }
+
+    private void end() {
+        if (isAtFollower && phase != Phase.ENDED) {
+            partition.followerReaders().leave();
+        }
+        phase = Phase.ENDED;
+        if (isWatching) {
+            isWatching = false;
+            partition.unwatch(wake);
+        }
+    }
+
+    /** Handles a future's result on the loop and wakes the front, unless the cursor has ended by then. */
+    <T> void when(CompletableFuture<T> future, Consumer<T> step) {
+        future.thenAccept(value -> loop.execute(() -> {
+            if (phase != Phase.ENDED) {
+                step.accept(value);
+                wake.run();
+            }
+        }));
+    }
+
+    void admit(int leaderEpoch) {
+        admittedEpoch = leaderEpoch;
+        phase = Phase.READING;
+    }
+
+    void admitAtFollower(int leaderEpoch) {
+        isAtFollower = true;
+        partition.followerReaders().enter();
+        admit(leaderEpoch);
+    }
+
+    void sendToLeader() {
+        PartitionLeaderLookup.NotLeaderError known = leaderLookup.notLeaderError(partition.id());
+        refuse(ErrorCode.NOT_LEADER, name() + " is not led here", known.leader(), known.leaderEpoch());
+    }
+
+    void diverge(OffsetLookupResult.Found end) {
+        view = partition.view();
+        divergence = Optional.of(end);
+        close();
+    }
+
+    private void refuseBelow(long logStartOffset) {
+        refuse(new FetchDecision.Refused(
+                ErrorCode.OFFSET_OUT_OF_RANGE,
+                name() + ": offset " + offset + " is outside of " + logStartOffset + " to " + view.highWatermark(),
+                Optional.empty(),
+                view.leaderEpoch(),
+                logStartOffset,
+                view.highWatermark(),
+                -1));
+    }
+
+    void refuse(ErrorCode code, String message) {
+        refuse(code, message, Optional.empty(), -1);
+    }
+
+    void refuse(ErrorCode code, String message, Optional<BrokerId> leader, int leaderEpoch) {
+        refuse(new FetchDecision.Refused(code, message, leader, leaderEpoch, -1, -1, -1));
+    }
+
+    void refuse(FetchDecision.Refused why) {
+        refusal = Optional.of(why);
+        close();
+    }
+}

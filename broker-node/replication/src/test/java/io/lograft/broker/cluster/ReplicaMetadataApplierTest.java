@@ -1,0 +1,86 @@
+package io.lograft.broker.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataCommandDispatcher;
+import io.lograft.metadata.control.MetadataCommandResult;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** What a broker's replicas hear of the metadata. */
+class ReplicaMetadataApplierTest {
+    private static final BrokerId SELF = new BrokerId(1);
+
+    private final List<DesiredReplicaState> configured = new ArrayList<>();
+    private final ReplicaMetadataApplier feed = new ReplicaMetadataApplier(
+            SELF,
+            new Keeper(),
+            new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TierConfig.DEFAULTS));
+    private ClusterImage image = ClusterImage.empty();
+
+    private final class Keeper implements ReplicaAssignmentListener {
+        @Override
+        public void configure(DesiredReplicaState spec, DirectoryId directory) {
+            configured.add(spec);
+        }
+
+        @Override
+        public void remove(PartitionId partition, TopicPartition name) {}
+
+        @Override
+        public void removeUnknown(Map<PartitionId, DirectoryId> known) {}
+    }
+
+    private void submit(MetadataCommand command) {
+        ClusterImage before = image;
+        MetadataCommandResult decision = MetadataCommandDispatcher.decide(before, before.index() + 1, command);
+        assertThat(decision.reply().isOk()).as("%s", decision.reply()).isTrue();
+        image = before.apply(before.index() + 1, decision.records());
+        feed.imageChanged(before, image, Optional.of(decision.records()));
+    }
+
+    private void createTopic(int id, String name, boolean isInternal) {
+        submit(new MetadataCommand.CreateTopic(
+                new TopicId(id, id), name, 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, isInternal, false));
+    }
+
+    @Test
+    void settingsOfAllBrokersReachReplicasThatRun() {
+        submit(new MetadataCommand.FormCluster("cluster", 2));
+        submit(new MetadataCommand.RegisterBroker(
+                SELF, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
+        long epoch = image.brokers().get(SELF).epoch();
+        feed.registered(epoch);
+        submit(new MetadataCommand.UnfenceBroker(new BrokerRef(SELF, epoch), List.of()));
+        createTopic(1, "orders", false);
+        createTopic(2, "__consumer_offsets", true);
+        configured.clear();
+
+        submit(new MetadataCommand.AlterSettings(
+                SettingsOwner.ALL_BROKERS, new TreeMap<>(Map.of("log.retention.ms", "77")), new TreeSet<>(), false));
+        assertThat(configured).as("the groups' topic is left alone").hasSize(1);
+        assertThat(configured.getFirst().name().topic()).isEqualTo("orders");
+        assertThat(configured.getFirst().log().cleanup().retention().ms()).isEqualTo(77);
+    }
+}

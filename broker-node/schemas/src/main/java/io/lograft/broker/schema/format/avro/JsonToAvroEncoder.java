@@ -1,0 +1,164 @@
+package io.lograft.broker.schema.format.avro;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.lograft.broker.schema.format.CanonicalJson;
+import io.lograft.broker.schema.format.PayloadDecodeException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.io.Encoder;
+import org.apache.avro.io.EncoderFactory;
+
+/**
+ * Encodes JSON, in the form that {@link AvroJsonConverter} writes, as binary Avro. A union takes the first branch that
+ * matches its value.
+ */
+final class JsonToAvroEncoder {
+    /** Unions within unions are tried again for each branch of the outer one. */
+    private static final int STEPS_FREE = 100_000;
+
+    private long stepsLeft;
+
+    private JsonToAvroEncoder(int jsonChars) {
+        stepsLeft = STEPS_FREE + 100L * jsonChars;
+    }
+
+    static byte[] encode(Schema root, String json) throws IOException {
+        JsonElement value = CanonicalJson.parseRecord(json);
+        JsonToAvroEncoder writer = new JsonToAvroEncoder(json.length());
+        byte[] encoded = writer.encoded(root, value);
+        // Confluent's serializers write a value that is only bytes without its length.
+        return root.getType() == Schema.Type.BYTES
+                ? AvroJsonConverter.bytesOf(root, value.getAsJsonPrimitive())
+                : encoded;
+    }
+
+    private byte[] encoded(Schema schema, JsonElement value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        write(schema, value, EncoderFactory.get().directBinaryEncoder(bytes, null));
+        return bytes.toByteArray();
+    }
+
+    private void write(Schema schema, JsonElement value, Encoder out) throws IOException {
+        if (--stepsLeft < 0) {
+            throw new PayloadDecodeException("its unions leave too many choices");
+        }
+        if (schema.isUnion()) {
+            union(schema, value, out);
+        } else if (schema.getType() == Schema.Type.RECORD && value instanceof JsonObject fields) {
+            record(schema, fields, out);
+        } else if (schema.getType() == Schema.Type.MAP && value instanceof JsonObject entries) {
+            out.setItemCount(entries.size());
+            for (Map.Entry<String, JsonElement> entry : entries.entrySet()) {
+                out.writeString(entry.getKey());
+                write(schema.getValueType(), entry.getValue(), out);
+            }
+            out.writeMapEnd();
+        } else if (schema.getType() == Schema.Type.ARRAY && value instanceof JsonArray elements) {
+            out.setItemCount(elements.size());
+            for (JsonElement element : elements) {
+                write(schema.getElementType(), element, out);
+            }
+            out.writeArrayEnd();
+        } else if (value instanceof JsonPrimitive scalar) {
+            scalar(schema, scalar, out);
+        } else if (schema.getType() != Schema.Type.NULL || !value.isJsonNull()) {
+            throw misfit(schema);
+        }
+    }
+
+    private void union(Schema schema, JsonElement value, Encoder out) throws IOException {
+        PayloadDecodeException last = misfit(schema);
+        for (int index = 0; index < schema.getTypes().size(); index++) {
+            Schema branch = schema.getTypes().get(index);
+            try {
+                byte[] encoded = encoded(branch, value);
+                out.writeIndex(index);
+                out.writeFixed(encoded);
+                return;
+            } catch (PayloadDecodeException misfit) {
+                last = branch.getType() == Schema.Type.NULL ? last : misfit;
+            }
+        }
+        throw last;
+    }
+
+    private void record(Schema schema, JsonObject fields, Encoder out) throws IOException {
+        for (String name : fields.keySet()) {
+            if (schema.getField(name) == null) {
+                throw new PayloadDecodeException(schema.getFullName() + " has no field '" + name + "'");
+            }
+        }
+        for (Schema.Field field : schema.getFields()) {
+            try {
+                if (fields.has(field.name())) {
+                    write(field.schema(), fields.get(field.name()), out);
+                } else {
+                    writeDefault(field, out);
+                }
+            } catch (PayloadDecodeException misfit) {
+                throw misfit.within(field.name());
+            }
+        }
+    }
+
+    private static void writeDefault(Schema.Field field, Encoder out) throws IOException {
+        try {
+            new GenericDatumWriter<>(field.schema()).write(GenericData.get().getDefaultValue(field), out);
+        } catch (AvroRuntimeException none) {
+            throw new PayloadDecodeException("a value is missing, and has no valid default");
+        }
+    }
+
+    private static void scalar(Schema schema, JsonPrimitive value, Encoder out) throws IOException {
+        try {
+            switch (schema.getType()) {
+                case INT -> out.writeInt(Math.toIntExact(AvroJsonConverter.integerOf(schema, value)));
+                case LONG -> out.writeLong(AvroJsonConverter.integerOf(schema, value));
+                case FLOAT -> out.writeFloat((float) AvroJsonConverter.realOf(value));
+                case DOUBLE -> out.writeDouble(AvroJsonConverter.realOf(value));
+                case BYTES -> out.writeBytes(AvroJsonConverter.bytesOf(schema, value));
+                case FIXED -> {
+                    byte[] bytes = AvroJsonConverter.bytesOf(schema, value);
+                    require(bytes.length == schema.getFixedSize(), schema);
+                    out.writeFixed(bytes);
+                }
+                case BOOLEAN -> {
+                    require(value.isBoolean(), schema);
+                    out.writeBoolean(value.getAsBoolean());
+                }
+                case STRING -> {
+                    require(value.isString(), schema);
+                    out.writeString(value.getAsString());
+                }
+                case ENUM -> {
+                    require(schema.hasEnumSymbol(value.getAsString()), schema);
+                    out.writeEnum(schema.getEnumOrdinal(value.getAsString()));
+                }
+                default -> throw misfit(schema);
+            }
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException misfit) {
+            throw misfit(schema);
+        }
+    }
+
+    private static void require(boolean fits, Schema schema) throws PayloadDecodeException {
+        if (!fits) {
+            throw misfit(schema);
+        }
+    }
+
+    private static PayloadDecodeException misfit(Schema schema) {
+        return new PayloadDecodeException(
+                "a value is no " + Objects.requireNonNullElse(schema.getProp("logicalType"), schema.getName()));
+    }
+}

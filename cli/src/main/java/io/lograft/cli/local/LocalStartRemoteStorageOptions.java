@@ -1,0 +1,74 @@
+package io.lograft.cli.local;
+
+import io.lograft.broker.remote.store.S3ConnectionSettings;
+import io.lograft.broker.remote.store.S3SettingNames;
+import io.lograft.cli.CliFailure;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of {@code local start} that become the brokers' settings of remote storage. */
+final class LocalStartRemoteStorageOptions {
+    static final String DIRECTORY = "file://";
+    private static final String FILE = "file:";
+
+    @Option(
+            names = "--remote-storage",
+            paramLabel = "DIR|URL",
+            description = "Use this directory, or s3://BUCKET/PREFIX, as remote storage from now on. A directory is"
+                    + " created if needed.")
+    private String place;
+
+    @Option(
+            names = "--remote-storage-endpoint",
+            paramLabel = "URL",
+            description = "The address of a store other than Amazon S3.")
+    private String endpoint;
+
+    @Option(names = "--remote-storage-region", paramLabel = "REGION", description = "The bucket's region.")
+    private String region;
+
+    @Option(
+            names = "--remote-storage-credentials",
+            paramLabel = "SOURCE",
+            description =
+                    "Where the bucket's keys come from: file:PATH, environment, web-identity, container or instance.")
+    private String credentials;
+
+    /** Returns the validated broker settings, with absolute paths. Empty if no option was given. */
+    Map<String, String> settings() {
+        S3ConnectionSettings access = new S3ConnectionSettings(
+                Optional.ofNullable(endpoint),
+                Optional.ofNullable(region),
+                Optional.ofNullable(credentials)
+                        .map(source ->
+                                source.startsWith(FILE) ? FILE + absolute(source.substring(FILE.length())) : source));
+        if (!access.equals(S3ConnectionSettings.NONE)
+                && (place == null || !place.startsWith(S3ConnectionSettings.SCHEME))) {
+            throw new CliFailure(
+                    "INVALID_CONFIG", "an endpoint, a region or credentials need --remote-storage s3://BUCKET/PREFIX");
+        }
+        Map<String, String> settings = new LinkedHashMap<>();
+        if (place != null) {
+            String url = place.contains("://") ? place : DIRECTORY + absolute(place);
+            Optional<String> fault = access.withNames(new S3SettingNames("--remote-storage", "--remote-storage-"))
+                    .faultWith(url);
+            if (fault.isPresent()) {
+                throw new CliFailure("INVALID_CONFIG", fault.get());
+            }
+            settings.put(RemoteStorageSettingTable.REMOTE_URL.key(), url);
+            access.endpoint().ifPresent(value -> settings.put(RemoteStorageSettingTable.REMOTE_ENDPOINT.key(), value));
+            access.region().ifPresent(value -> settings.put(RemoteStorageSettingTable.REMOTE_REGION.key(), value));
+            access.credentials()
+                    .ifPresent(value -> settings.put(RemoteStorageSettingTable.REMOTE_CREDENTIALS.key(), value));
+        }
+        return settings;
+    }
+
+    private static Path absolute(String path) {
+        return Path.of(path).toAbsolutePath().normalize();
+    }
+}

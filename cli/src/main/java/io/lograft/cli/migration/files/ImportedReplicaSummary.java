@@ -1,0 +1,108 @@
+package io.lograft.cli.migration.files;
+
+import io.lograft.record.BatchHeader;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Set;
+
+/**
+ * The end offset, record count and transaction outcomes of a replica that {@code kafka import} reads, from a scan of
+ * its batch headers.
+ *
+ * @param lastEpoch the last leader epoch. It may be known only from the batches, if the replica lacks its epoch file or
+ *     has records in Lograft's write-ahead journal
+ * @param endOffset the log end offset
+ * @param recordCount without control, aborted and deleted records; a compressed v0 or v1 set counts as one
+ * @param damage the first damage, after which the scan continued at the next segment; null if all headers are intact
+ */
+public record ImportedReplicaSummary(
+        KafkaReplicaFiles copy,
+        int lastEpoch,
+        long endOffset,
+        long recordCount,
+        ImportedTransactionTracker transactions,
+        DamagedLogException damage) {
+    private static final int WINDOW_BYTES = 4 << 10;
+
+    /**
+     * Reads all headers.
+     *
+     * @param committing producers whose open transaction was to be committed, see {@link KafkaTransactionStateReader}
+     */
+    public static ImportedReplicaSummary of(KafkaReplicaFiles copy, Set<Long> committing) throws IOException {
+        Scan scan = new Scan(copy.logStart());
+        DamagedLogException damage = null;
+        for (Path segment : copy.segments()) {
+            try {
+                scan.segment(segment, copy.overlays().get(segment));
+            } catch (DamagedLogException e) {
+                damage = damage == null ? e : damage;
+            }
+        }
+        scan.transactions.finish(committing);
+        return new ImportedReplicaSummary(
+                copy,
+                Math.max(copy.lastEpoch(), scan.lastEpoch),
+                Math.max(scan.endOffset, copy.logStart()),
+                scan.recordCount - scan.transactions.abortedRecordCount(),
+                scan.transactions,
+                damage);
+    }
+
+    private static final class Scan {
+        private final ImportedTransactionTracker transactions = new ImportedTransactionTracker();
+        private final long logStart;
+        private int lastEpoch = -1;
+        private long endOffset;
+        private long recordCount;
+
+        private Scan(long logStart) {
+            this.logStart = logStart;
+        }
+
+        private void segment(Path segment, JournalSegmentOverlay overlay) throws IOException {
+            endOffset = Math.max(endOffset, KafkaReplicaFiles.baseOffset(segment));
+            try (KafkaSegmentScanner frames =
+                    new KafkaSegmentScanner(segment, overlay, KafkaReplicaFiles.baseOffset(segment), WINDOW_BYTES)) {
+                while (frames.advance()) {
+                    if (frames.isOldFormat()) {
+                        recordCount++;
+                    } else {
+                        take(frames);
+                    }
+                    endOffset = frames.lastOffset() + 1;
+                }
+            }
+        }
+
+        private void take(KafkaSegmentScanner frames) throws IOException {
+            BatchHeader header = frames.header();
+            lastEpoch = header.leaderEpoch();
+            if (header.isControl()) {
+                if (header.recordCount() > 0) {
+                    transactions.onMarker(header.producerId(), header.baseOffset(), isCommit(frames));
+                }
+                return;
+            }
+            int count = header.lastOffset() < logStart ? 0 : header.recordCount();
+            recordCount += count;
+            if (header.isTransactional()) {
+                transactions.onBatch(header.producerId(), header.baseOffset(), count);
+            }
+        }
+
+        /** The marker's key has a version and a type, 1 for a commit. */
+        private static boolean isCommit(KafkaSegmentScanner frames) throws IOException {
+            RecordBatch batch = RecordBatch.at(frames.bytes(), 0);
+            RecordCursor records = batch.records();
+            if (!batch.verifyCrc() || !records.advance() || records.record().keySizeBytes() < 2 * Short.BYTES) {
+                throw frames.damaged("a marker of a transaction cannot be read");
+            }
+            ByteBuffer key = records.record().keyBuffer();
+            return key.getShort(key.position() + Short.BYTES) == 1;
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.lograft.client;
+
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The {@code Flow.Publisher} of a consumer's records. It serves one subscriber on a dedicated thread. It polls only as
+ * many records as were requested, so an offset commit never covers a record that the subscriber has not received. It
+ * handles rebalances even without demand. Any thread may subscribe, request and cancel.
+ */
+final class ConsumerFlowPublisher implements Flow.Publisher<ConsumerRecord> {
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration IDLE = Duration.ofMillis(100);
+
+    private final Consumer consumer;
+    private final AtomicBoolean isTaken = new AtomicBoolean();
+
+    ConsumerFlowPublisher(Consumer consumer) {
+        this.consumer = consumer;
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super ConsumerRecord> subscriber) {
+        Subscription subscription = new Subscription(subscriber);
+        if (!isTaken.compareAndSet(false, true)) {
+            subscription.cancel();
+            subscriber.onSubscribe(subscription);
+            subscriber.onError(new IllegalStateException("a consumer publishes to one subscriber"));
+            return;
+        }
+        subscriber.onSubscribe(subscription);
+        Thread thread = new Thread(subscription::run, "lograft-publisher");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** The subscriber's demand. */
+    private final class Subscription implements Flow.Subscription {
+        private final Flow.Subscriber<? super ConsumerRecord> subscriber;
+        private final ReentrantLock lock = new ReentrantLock();
+        private final Condition changed = lock.newCondition();
+        private long demand;
+        private boolean isCancelled;
+        private IllegalArgumentException misuse;
+
+        private Subscription(Flow.Subscriber<? super ConsumerRecord> subscriber) {
+            this.subscriber = subscriber;
+        }
+
+        @Override
+        public void request(long count) {
+            lock.lock();
+            try {
+                if (count <= 0) {
+                    misuse = new IllegalArgumentException("a demand of " + count + " records");
+                } else {
+                    demand = demand + count < 0 ? Long.MAX_VALUE : demand + count;
+                }
+                changed.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        @Override
+        public void cancel() {
+            lock.lock();
+            try {
+                isCancelled = true;
+                changed.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void run() {
+            try (consumer) {
+                while (!isCancelled()) {
+                    int wanted = awaitDemand();
+                    List<ConsumerRecord> records = consumer.poll(POLL, wanted);
+                    deliver(records);
+                    served(records.size());
+                }
+            } catch (RuntimeException e) {
+                if (isCancelled()) {
+                    return;
+                }
+                if (e instanceof IllegalStateException && consumer.isEnding()) {
+                    subscriber.onComplete();
+                } else {
+                    subscriber.onError(e);
+                }
+            }
+        }
+
+        /**
+         * Delivers the records. If the subscriber throws, seeks back to that record, because closing commits the
+         * positions.
+         */
+        private void deliver(List<ConsumerRecord> records) {
+            int taken = 0;
+            try {
+                for (; taken < records.size(); taken++) {
+                    subscriber.onNext(records.get(taken));
+                }
+            } finally {
+                Map<TopicPartition, Long> firstLeft = new HashMap<>();
+                records.subList(taken, records.size())
+                        .forEach(left -> firstLeft.putIfAbsent(left.topicPartition(), left.offset()));
+                if (!consumer.isEnding()) {
+                    firstLeft.forEach(consumer::seek);
+                }
+            }
+        }
+
+        private boolean isCancelled() {
+            lock.lock();
+            try {
+                return isCancelled;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /**
+         * The demand, at most Integer.MAX_VALUE; 0 after a short while without demand. Throws if the subscriber made an
+         * invalid request.
+         */
+        private int awaitDemand() {
+            lock.lock();
+            try {
+                long leftNs = IDLE.toNanos();
+                while (demand == 0 && !isCancelled && misuse == null && leftNs > 0) {
+                    leftNs = changed.awaitNanos(leftNs);
+                }
+                if (misuse != null) {
+                    throw misuse;
+                }
+                return (int) Math.min(Integer.MAX_VALUE, demand);
+            } catch (InterruptedException e) {
+                isCancelled = true;
+                Thread.currentThread().interrupt();
+                return 0;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void served(int count) {
+            lock.lock();
+            try {
+                demand = demand == Long.MAX_VALUE ? demand : demand - count;
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}

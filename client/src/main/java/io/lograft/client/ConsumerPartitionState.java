@@ -1,0 +1,195 @@
+package io.lograft.client;
+
+import io.lograft.client.core.fetch.LogStartOrEnd;
+import io.lograft.client.core.fetch.PartitionFetcherEvent;
+import io.lograft.client.core.fetch.SeekTarget;
+import io.lograft.client.transport.ConsumerRuntime;
+import io.lograft.model.Failure;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.LongConsumer;
+
+/**
+ * A consumer's state for one assigned partition: the offset of the next record to return, and a counter of seeks (the
+ * generation). Each seek increments the counter, so that data fetched before the seek can be discarded. Owned by: the
+ * consumer's thread.
+ */
+final class ConsumerPartitionState {
+    static final long UNKNOWN = -1;
+
+    private final TopicPartition partition;
+    private final ConsumerRuntime runtime;
+    private long position = UNKNOWN;
+    /** The seek target that is not resolved to an offset yet; null if there is none. */
+    private SeekTarget pendingTarget;
+    /** Receives the offset when the seek target is resolved. */
+    private LongConsumer onPositioned = offset -> {};
+
+    /** Leader epoch of the last record handed out, -1 if there is none. */
+    private int lastReadEpoch = -1;
+
+    private long generation;
+    private boolean isPaused;
+    /** Why the partition cannot be read until the application seeks or assigns again; null while it can. */
+    private Failure failure;
+
+    /**
+     * Creates the state. {@code firstGeneration} must exceed all generations of earlier assignments of the partition.
+     */
+    ConsumerPartitionState(TopicPartition partition, ConsumerRuntime runtime, long firstGeneration) {
+        this.partition = partition;
+        this.runtime = runtime;
+        this.generation = firstGeneration;
+    }
+
+    /** Returns the positions of these partitions, omitting unknown ones. */
+    static Map<TopicPartition, OffsetAndMetadata> positions(Map<TopicPartition, ConsumerPartitionState> partitions) {
+        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+        partitions.forEach((partition, read) -> {
+            if (read.position != UNKNOWN) {
+                positions.put(partition, new OffsetAndMetadata(read.position, read.lastReadEpoch, ""));
+            }
+        });
+        return positions;
+    }
+
+    /**
+     * Returns the number of undeleted records between the position and the high watermark, or empty if either is
+     * unknown.
+     */
+    OptionalLong lag() {
+        long highWatermark = runtime.highWatermark(partition);
+        return position == UNKNOWN || highWatermark < 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(runtime.gaps(partition)
+                        .countBetween(Math.max(position, runtime.logStart(partition)), highWatermark));
+    }
+
+    Failure failure() {
+        return failure;
+    }
+
+    /** Marks the partition as unreadable until the application seeks or assigns it again. */
+    void fail(Failure why) {
+        failure = why;
+    }
+
+    long position() {
+        return position;
+    }
+
+    long generation() {
+        return generation;
+    }
+
+    /** Returns true if the partition has neither a position nor a seek target. */
+    boolean isUnpositioned() {
+        return position == UNKNOWN && pendingTarget == null;
+    }
+
+    /** Returns the unresolved seek target, or null. */
+    SeekTarget pendingTarget() {
+        return pendingTarget;
+    }
+
+    void seek(long offset) {
+        resumeAt(offset, -1);
+    }
+
+    /** Resolves the pending seek target to this offset. */
+    void resolveTo(long offset) {
+        LongConsumer found = onPositioned;
+        onPositioned = at -> {};
+        seek(offset);
+        found.accept(offset);
+    }
+
+    /** Resumes at an offset; the epoch is that of the last record that any member read, -1 if unknown. */
+    void resumeAt(long offset, int leaderEpoch) {
+        position = offset;
+        pendingTarget = null;
+        failure = null;
+        replaceStart(at -> {});
+        lastReadEpoch = leaderEpoch;
+        restart();
+    }
+
+    void seek(LogStartOrEnd end) {
+        beginAt(SeekTarget.at(end), offset -> {});
+    }
+
+    /**
+     * Seeks to a target. {@code found} receives its offset on any thread, or {@link #UNKNOWN} if the application seeks
+     * first.
+     */
+    void beginAt(SeekTarget place, LongConsumer found) {
+        position = UNKNOWN;
+        pendingTarget = place;
+        failure = null;
+        replaceStart(found);
+        lastReadEpoch = -1;
+        restart();
+    }
+
+    private void replaceStart(LongConsumer found) {
+        LongConsumer former = onPositioned;
+        onPositioned = found;
+        former.accept(UNKNOWN);
+    }
+
+    /** Advances the position past records of this leader epoch that were returned or skipped. */
+    void advanceTo(long offset, int leaderEpoch) {
+        position = offset;
+        pendingTarget = null;
+        failure = null;
+        lastReadEpoch = leaderEpoch;
+    }
+
+    /**
+     * Sets the position to the result of an offset lookup. The previous record was not read, so its epoch is unknown.
+     */
+    void foundAt(long offset) {
+        advanceTo(offset, -1);
+    }
+
+    void pause() {
+        if (!isPaused) {
+            isPaused = true;
+            if (failure != null) {
+                return;
+            }
+            generation++;
+            runtime.send(partition, PartitionFetcherEvent.Pause.INSTANCE, generation);
+        }
+    }
+
+    void resume() {
+        if (isPaused) {
+            isPaused = false;
+            if (failure == null) {
+                restart();
+            }
+        }
+    }
+
+    /** Drops what was fetched, and fetches nothing until {@link #restart}. */
+    void interrupt() {
+        generation++;
+        runtime.send(partition, PartitionFetcherEvent.Pause.INSTANCE, generation);
+    }
+
+    /** Fetches from the position on, unless the partition is paused. */
+    void restart() {
+        generation++;
+        if (isPaused || isUnpositioned()) {
+            return;
+        }
+        if (pendingTarget == null) {
+            runtime.send(partition, new PartitionFetcherEvent.Seek(position, lastReadEpoch), generation);
+        } else {
+            runtime.send(partition, new PartitionFetcherEvent.SeekTo(pendingTarget), generation, onPositioned);
+        }
+    }
+}

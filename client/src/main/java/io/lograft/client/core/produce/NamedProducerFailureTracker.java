@@ -1,0 +1,82 @@
+package io.lograft.client.core.produce;
+
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Tracks the partitions and topics in which a named producer must stop writing after a failure. Such a producer has a
+ * name chosen by the application, and avoids duplicates across its own restarts.
+ *
+ * <p>Leaders treat every sequence below the newest as written. So no record may follow a failed one, or a resend of the
+ * failed record would be dropped as a duplicate. The whole topic stops if the record failed before it had a partition.
+ * Only an error in the record itself, such as its size, lets later records continue; its sequence is then used up.
+ *
+ * <p>Keyed by topic name, so that a stop outlasts the recreation of the topic. Pure; owned by the thread that sends.
+ */
+public final class NamedProducerFailureTracker {
+    /** Ends the message of a stop. The packages for Python and Node.js up to 0.5.0 look for these very words. */
+    public static final String ADVICE = "send them again with another producer or stream";
+
+    private static final String SCOPE = "scope";
+    private static final String SEQUENCE = "sequence";
+
+    private final Map<String, Failure> topics = new HashMap<>();
+    private final Map<TopicPartition, Failure> partitions = new HashMap<>();
+
+    /** Returns true if no record may follow one that failed with this code. */
+    public static boolean blocksLaterRecords(ErrorCode code) {
+        return switch (code) {
+            case RECORD_TOO_LARGE, INVALID_REQUEST, INVALID_TIMESTAMP, OUT_OF_ORDER_SEQUENCE -> false;
+            default -> true;
+        };
+    }
+
+    /**
+     * Returns true if no record may follow this failure. That includes an invalid timestamp from the client's clock,
+     * because the record can be resent once the clock is fixed.
+     */
+    static boolean blocksLaterRecords(ErrorCode code, boolean hasExplicitTimestamp) {
+        return blocksLaterRecords(code) || (code == ErrorCode.INVALID_TIMESTAMP && !hasExplicitTimestamp);
+    }
+
+    /** Returns the failure to report for a record and all later ones in its topic or partition, with advice. */
+    public static Failure explain(Failure cause, Object place, long sequence) {
+        Failure stop = cause.withRemedy(Failure.Remedy.RESEND_RECORDS)
+                .withDetail(SCOPE, place)
+                .withDetail(SEQUENCE, sequence);
+        return advise(stop, ADVICE);
+    }
+
+    /** Returns a failure of {@link #explain} whose message ends with this advice. */
+    public static Failure advise(Failure stop, String advice) {
+        return stop.withoutAdvice()
+                .withAdvice("all records of " + stop.details().get(SCOPE) + " from sequence "
+                        + stop.details().get(SEQUENCE) + " on have failed: " + advice);
+    }
+
+    /** Returns why the topic is stopped, or null if it is not. */
+    public Failure of(String topic) {
+        return topics.get(topic);
+    }
+
+    /** Returns why the partition is stopped, or null if it is not. */
+    public Failure of(TopicPartition partition) {
+        return partitions.get(partition);
+    }
+
+    /**
+     * Stops a topic because a record failed before it had a partition. Returns the failure for it and all later
+     * records.
+     */
+    public Failure stop(String topic, long sequence, Failure cause) {
+        return topics.computeIfAbsent(topic, name -> explain(cause, "topic '" + name + "'", sequence));
+    }
+
+    /** Stops a partition. Later records fail with {@code explained}. */
+    public void stop(TopicPartition partition, Failure explained) {
+        partitions.putIfAbsent(partition, explained);
+    }
+}

@@ -1,0 +1,161 @@
+package io.lograft.table;
+
+import io.lograft.cli.CliCommandResult;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.TextTable;
+import io.lograft.cli.table.IcebergExportParameters;
+import io.lograft.cli.table.IcebergTableStatus;
+import io.lograft.client.Lograft;
+import io.lograft.table.commit.TableCommitCore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The main loop of {@code lograft table run}, which writes topics to Iceberg tables. The workers divide the topics
+ * through a consumer group. This worker runs a task for each topic assigned to it, and publishes each task's status.
+ * Owned by: the command's thread.
+ */
+final class IcebergTableWorker {
+    private static final Duration TURN = Duration.ofMillis(100);
+
+    /** How long the last commits may take after a signal. */
+    private static final Duration STOP_WAIT = Duration.ofSeconds(25);
+
+    private record Running(IcebergTableWriterTask task, Thread thread) {}
+
+    private record Written(String topic, String table, long rows, long errorRows) {}
+
+    private final TableWorkerContext setup;
+    private final IcebergExportParameters job;
+    private final TableWorkerGroupMember group;
+    private final Map<String, Running> running = new TreeMap<>();
+    private final Map<String, TableCommitCore> cores = new HashMap<>();
+    private volatile boolean isSignalled;
+
+    private IcebergTableWorker(TableWorkerContext setup, TableWorkerGroupMember group) {
+        this.setup = setup;
+        this.job = setup.job();
+        this.group = group;
+    }
+
+    static CliCommandResult run(IcebergExportParameters job, CliContext context) throws IOException {
+        try (Lograft cluster = context.connect();
+                TableWorkerContext setup = TableWorkerContext.of(job, context, cluster);
+                TableWorkerGroupMember group = new TableWorkerGroupMember(cluster, job);
+                TableBackfillProgress progress = new TableBackfillProgress(context.err())) {
+            IcebergTableWorker worker = new IcebergTableWorker(setup, group);
+            context.gracefulExit().onSignal(() -> worker.isSignalled = true, STOP_WAIT, () -> {});
+            return worker.work(progress);
+        }
+    }
+
+    private CliCommandResult work(TableBackfillProgress progress) {
+        try {
+            // A job must not depend on a member that may be dead, so it writes all its topics. The commit fences it.
+            if (job.isUntilEnd()) {
+                job.topics().forEach(this::start);
+            }
+            while (!(isEnding()
+                    && running.values().stream().noneMatch(one -> one.thread().isAlive()))) {
+                Set<String> assigned = group.poll(TURN);
+                if (isSignalled) {
+                    tasks().forEach(IcebergTableWriterTask::stop);
+                } else if (!job.isUntilEnd()) {
+                    applyAssignment(assigned);
+                }
+                running.forEach((topic, one) -> {
+                    if (assigned.contains(topic)) {
+                        group.publish(topic, one.task().report());
+                    }
+                });
+                progress.show(tasks());
+            }
+            progress.show(tasks());
+            publishLastReports();
+            return result();
+        } finally {
+            tasks().forEach(IcebergTableWriterTask::stop);
+        }
+    }
+
+    private boolean isEnding() {
+        return isSignalled || job.isUntilEnd();
+    }
+
+    /** Starts and stops tasks to match the assignment. A task that has failed is kept, with its reason. */
+    private void applyAssignment(Set<String> assigned) {
+        running.forEach((topic, one) -> {
+            if (!assigned.contains(topic)) {
+                one.task().stop();
+            }
+        });
+        running.values()
+                .removeIf(one -> one.task().isStopping() && !one.thread().isAlive());
+        assigned.stream().filter(topic -> !running.containsKey(topic)).forEach(this::start);
+    }
+
+    private void start(String topic) {
+        TableCommitCore core =
+                cores.computeIfAbsent(topic, first -> new TableCommitCore(job.adoption(), job.acceptsGaps()));
+        IcebergTableWriterTask task = new IcebergTableWriterTask(setup, topic, core);
+        running.put(
+                topic,
+                new Running(
+                        task,
+                        Thread.ofPlatform().daemon().name("table " + topic).start(task)));
+    }
+
+    /**
+     * Publishes the final reports. That may need a rebalance, which waits for the session timeout of a killed worker.
+     */
+    private void publishLastReports() {
+        Duration timeout = isSignalled ? Duration.ofSeconds(2) : TableWorkerGroupMember.SESSION.plusSeconds(5);
+        long startNs = System.nanoTime();
+        while (!running.entrySet().stream()
+                .allMatch(
+                        one -> group.publish(one.getKey(), one.getValue().task().report()))) {
+            if (System.nanoTime() - startNs > timeout.toNanos()) {
+                setup.warnings()
+                        .accept("table status may be out of date, because group " + job.group()
+                                + " has not taken the last offsets"
+                                + group.failure()
+                                        .map(failure -> ": " + failure.getMessage())
+                                        .orElse(""));
+                return;
+            }
+            group.poll(TURN);
+        }
+    }
+
+    private CliCommandResult result() {
+        List<Written> tables = running.entrySet().stream()
+                .map(one -> {
+                    IcebergTableStatus note = one.getValue().task().report().note();
+                    return new Written(one.getKey(), note.table(), note.rows(), note.errorRows());
+                })
+                .toList();
+        TextTable text = new TextTable("TOPIC", "ROWS", "ERRORS", "TABLE");
+        tables.forEach(one -> text.row(one.topic(), one.rows(), one.errorRows(), one.table()));
+        return CliCommandResult.of(tables, text).then(this::failUnlessAtEnd);
+    }
+
+    private void failUnlessAtEnd() {
+        running.forEach((topic, one) -> {
+            if (job.isUntilEnd() && !isSignalled && !one.task().isAtEnd()) {
+                throw new CliFailure(
+                        "TABLE_STOPPED",
+                        topic + ": " + one.task().report().note().reason());
+            }
+        });
+    }
+
+    private List<IcebergTableWriterTask> tasks() {
+        return running.values().stream().map(Running::task).toList();
+    }
+}

@@ -1,0 +1,327 @@
+package io.lograft.table;
+
+import io.lograft.cli.table.IcebergExportParameters;
+import io.lograft.cli.table.IcebergTableStatus;
+import io.lograft.cli.table.IcebergTableStatus.State;
+import io.lograft.client.LograftException;
+import io.lograft.table.commit.IcebergCommittedOffsets;
+import io.lograft.table.commit.TableCommitCore;
+import io.lograft.table.commit.TableCommitOffsets;
+import io.lograft.table.commit.TableSourceOffset;
+import io.lograft.table.commit.TableSourceTopicState;
+import io.lograft.table.decode.TableValueDecoder;
+import io.lograft.table.lake.IcebergTable;
+import io.lograft.table.lake.IcebergTableCatalog;
+import io.lograft.table.lake.IcebergTableMaintenance;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import org.apache.iceberg.DataFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one topic to its Iceberg table on a dedicated thread, in rounds of read, write and commit. Other threads may
+ * only stop it, and read its volatile fields.
+ */
+final class IcebergTableWriterTask implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(IcebergTableWriterTask.class);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** How long to wait for a broker to report log truncation. It sends nothing if there is none. */
+    private static final Duration TRUNCATION_WAIT = Duration.ofSeconds(3);
+
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(16);
+
+    /** With {@code --until-end}, this many consecutive failures are fatal. The backoffs between them add up to 15 s. */
+    private static final int FAILURES_MAX = 5;
+
+    /** The first maintenance comes early, so that a worker that restarts often still performs it. */
+    private static final Duration FIRST_MAINTENANCE = Duration.ofMinutes(5);
+
+    private final TableWorkerContext setup;
+    private final IcebergExportParameters job;
+    private final String topic;
+    private final TableCommitCore core;
+    private final TableSourceTopicReader source;
+    private final TableValueDecoder decoding;
+    private final TableBackfillTarget goal = new TableBackfillTarget();
+    private final CountDownLatch stop = new CountDownLatch(1);
+
+    private volatile IcebergTableTaskReport report;
+    private volatile long backlog = -1;
+    private volatile long backlogLeft;
+    private volatile boolean isAtEnd;
+
+    /** The positions at which the round began. Only the next round shows whether a commit has lasted. */
+    private Map<Integer, TableSourceOffset> proven;
+
+    private long maintenanceDueNs;
+    private int failureCount;
+
+    /** The last failure, which stays in the table's status until a round succeeds. */
+    private String failure = "";
+
+    private String maintenanceFailure = "";
+
+    /**
+     * Creates the task of one topic.
+     *
+     * @param core outlives the task, which ends when the topic moves to another worker
+     */
+    IcebergTableWriterTask(TableWorkerContext setup, String topic, TableCommitCore core) {
+        this.setup = setup;
+        this.job = setup.job();
+        this.topic = topic;
+        this.core = core;
+        source = new TableSourceTopicReader(
+                setup.cluster(), topic, setup.memory().prefetchBytes());
+        decoding = new TableValueDecoder(setup.registry(), topic, job.subject());
+        report = new IcebergTableTaskReport(
+                IcebergTableStatus.unread(job.destination().nameOf(topic)), Map.of());
+        maintenanceDueNs = System.nanoTime()
+                + Math.min(
+                        FIRST_MAINTENANCE.toNanos(), job.maintenanceInterval().toNanos());
+    }
+
+    IcebergTableTaskReport report() {
+        return report;
+    }
+
+    /** The offsets that the table lacked at first. */
+    long backlog() {
+        return Math.max(0, backlog);
+    }
+
+    long backlogLeft() {
+        return backlogLeft;
+    }
+
+    /** Returns true once the table has received all records that were committed when this task began. */
+    boolean isAtEnd() {
+        return isAtEnd;
+    }
+
+    /** The task commits what it has read, and ends. */
+    void stop() {
+        stop.countDown();
+    }
+
+    boolean isStopping() {
+        return stop.getCount() == 0;
+    }
+
+    @Override
+    public void run() {
+        try (IcebergTableCatalog catalog = setup.catalogOf(topic);
+                source) {
+            while (!isStopping() && !(job.isUntilEnd() && isAtEnd)) {
+                tryRound(catalog);
+            }
+        } catch (IOException | RuntimeException | InterruptedException | LinkageError | StackOverflowError fatal) {
+            reportState(State.STOPPED, TableFailureFormatter.of(fatal));
+        }
+    }
+
+    private void tryRound(IcebergTableCatalog catalog) throws InterruptedException {
+        try {
+            round(catalog);
+        } catch (IOException | RuntimeException failed) {
+            LOG.debug("a round of topic {} has failed", topic, failed);
+            backOff(State.WAITING, TableFailureFormatter.of(failed));
+        }
+    }
+
+    private void round(IcebergTableCatalog catalog) throws IOException, InterruptedException {
+        TableSourceTopicState topicState = source.describe();
+        IcebergTable table = catalog.load(topicState.origin());
+        updateReport(table, topicState);
+        goal.update(topicState);
+        switch (core.begin(table.position(), topicState)) {
+            case TableCommitCore.Stop stopped -> backOff(State.STOPPED, stopped.reason());
+            case TableCommitCore.Wait waiting -> backOff(State.WAITING, waiting.reason());
+            case TableCommitCore.ReadFrom start -> {
+                source.startAt(topicState.origin(), start.marks());
+                proven = new HashMap<>(start.marks());
+                transfer(table, topicState);
+                maintainIfDue(catalog, topicState);
+            }
+        }
+    }
+
+    private void transfer(IcebergTable table, TableSourceTopicState topicState)
+            throws IOException, InterruptedException {
+        TableRecordBuffer round = new TableRecordBuffer();
+        boolean hasCaughtUp;
+        Optional<LograftException> readError = Optional.empty();
+        try {
+            try {
+                hasCaughtUp = read(round, topicState);
+            } catch (LograftException failed) {
+                // The records so far are good, and may be the last of a topic that was deleted.
+                readError = Optional.of(failed);
+                hasCaughtUp = false;
+            }
+            core.reached(source.marks());
+            Optional<TableCommitOffsets> commit =
+                    core.end(round.sizeBytes() == 0 ? Optional.of(topicState.origin()) : source.origin());
+            if (commit.isPresent()) {
+                commit(table, commit.get(), round);
+                updateReport(table, topicState);
+            }
+        } finally {
+            setup.memory().hold(-round.sizeBytes());
+        }
+        if (readError.isPresent()) {
+            throw readError.get();
+        }
+        failure = "";
+        failureCount = 0;
+        reportBlockedReason(topicState);
+        isAtEnd |= hasCaughtUp && goal.left(proven) == 0;
+    }
+
+    /** Returns true if the backlog has been read. */
+    private boolean read(TableRecordBuffer round, TableSourceTopicState topicState) {
+        long startNs = System.nanoTime();
+        if (backlog < 0) {
+            backlog = goal.left(source.marks());
+        }
+        for (long checkedNs = startNs; ; ) {
+            long nowNs = System.nanoTime();
+            if (!isAtEnd && hasCaughtUp(topicState, nowNs - startNs)) {
+                return true;
+            }
+            boolean isDue = nowNs - startNs >= job.commitInterval().toNanos() && (isAtEnd || backlogLeft > 0);
+            if (isDue || isStopping() || setup.memory().isFull(round.sizeBytes()) || round.hasTooManyDays()) {
+                return false;
+            }
+            if (nowNs - checkedNs >= Duration.ofSeconds(1).toNanos()) {
+                checkedNs = nowNs;
+                reportBlockedReason(topicState);
+            }
+            poll(round);
+        }
+    }
+
+    private boolean hasCaughtUp(TableSourceTopicState topicState, long readingNs) {
+        Map<Integer, TableSourceOffset> marks = source.marks();
+        // A partition without a leader has an unknown end.
+        backlogLeft = goal.left(marks) + topicState.offlinePartition().stream().count();
+        return backlogLeft == 0 && (!goal.mayBeTruncated(marks) || readingNs >= TRUNCATION_WAIT.toNanos());
+    }
+
+    private void poll(TableRecordBuffer round) {
+        long bytesBefore = round.sizeBytes();
+        try {
+            source.poll(POLL).forEach(record -> round.add(TableRecordBuffer.Entry.of(record)));
+        } catch (LograftException failed) {
+            TableSourceTopicReader.Divergence divergence =
+                    TableSourceTopicReader.Divergence.in(failed).orElseThrow(() -> failed);
+            core.reached(source.marks());
+            TableSourceOffset again = core.diverged(divergence.partition(), divergence.offset());
+            source.seek(divergence.partition(), again);
+            proven.merge(
+                    divergence.partition(),
+                    again,
+                    BinaryOperator.minBy(Comparator.comparingLong(TableSourceOffset::offset)));
+        } finally {
+            setup.memory().hold(round.sizeBytes() - bytesBefore);
+        }
+    }
+
+    private void commit(IcebergTable table, TableCommitOffsets commit, TableRecordBuffer round)
+            throws IOException, InterruptedException {
+        setup.memory().writers().acquire();
+        IcebergRowWriter writer;
+        List<DataFile> files;
+        try {
+            writer = new IcebergRowWriter(table, decoding, Instant.now());
+            files = writer.write(round);
+        } finally {
+            setup.memory().writers().release();
+        }
+        if (table.append(commit.plusErrorRows(writer.errorRows()), files, Instant.now())) {
+            commit.notes().forEach(note -> setup.warnings().accept(topic + ": " + note));
+        } else if (table.reloadedPosition().equals(commit.from())) {
+            throw new IOException("the commit was refused, although no other worker has written the table");
+        }
+    }
+
+    private void maintainIfDue(IcebergTableCatalog catalog, TableSourceTopicState topicState)
+            throws InterruptedException {
+        boolean isDue = System.nanoTime() - maintenanceDueNs >= 0 || (job.isUntilEnd() && isAtEnd);
+        if (!isDue || job.maintenanceInterval().isZero() || isStopping()) {
+            return;
+        }
+        setup.memory().writers().acquire();
+        try {
+            IcebergTableMaintenance.run(catalog.load(topicState.origin()), InstantSource.system());
+            maintenanceFailure = "";
+        } catch (IOException | RuntimeException failed) {
+            maintenanceFailure = "the upkeep has failed, and will be tried again: " + TableFailureFormatter.of(failed);
+        } finally {
+            setup.memory().writers().release();
+        }
+        maintenanceDueNs = System.nanoTime() + job.maintenanceInterval().toNanos();
+        reportBlockedReason(topicState);
+    }
+
+    private void backOff(State state, String reason) throws InterruptedException {
+        source.close();
+        failure = state == State.WAITING ? reason : "";
+        failureCount++;
+        if (job.isUntilEnd() && (state == State.STOPPED || failureCount == FAILURES_MAX)) {
+            reportState(State.STOPPED, reason);
+            stop();
+            return;
+        }
+        reportState(state, reason);
+        long pauseMs = Math.min(BACKOFF_MAX.toMillis(), 500L << Math.min(failureCount, 10));
+        var unused = stop.await(pauseMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Reports why the round is blocked, or else that the table is running. */
+    private void reportBlockedReason(TableSourceTopicState topicState) {
+        Optional.of(failure)
+                .filter(reason -> !reason.isEmpty())
+                .or(source::readFailure)
+                .or(() -> topicState.offlinePartition().stream()
+                        .mapToObj(partition -> "partition " + partition + " has no leader")
+                        .findFirst())
+                .ifPresentOrElse(
+                        reason -> reportState(State.WAITING, reason),
+                        () -> reportState(State.RUNNING, maintenanceFailure));
+    }
+
+    private void reportState(State state, String reason) {
+        boolean isFinal = state == State.STOPPED && job.isUntilEnd();
+        if (!reason.isEmpty() && !reason.equals(report.note().reason()) && !isFinal) {
+            setup.warnings().accept(topic + ": " + reason);
+        }
+        report = report.in(state, reason);
+    }
+
+    private void updateReport(IcebergTable table, TableSourceTopicState topicState) {
+        IcebergCommittedOffsets position = table.position();
+        IcebergTableStatus last = report.note();
+        report = new IcebergTableTaskReport(
+                new IcebergTableStatus(
+                        last.table(),
+                        last.state(),
+                        last.reason(),
+                        table.rowCount(),
+                        position.errorRows(),
+                        table.lastCommit()),
+                position.origin().equals(topicState.origin()) ? position.marks() : Map.of());
+    }
+}

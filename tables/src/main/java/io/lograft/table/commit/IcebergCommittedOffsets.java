@@ -1,0 +1,127 @@
+package io.lograft.table.commit;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The offsets up to which a topic's records are committed to an Iceberg table. They are stored in the table as JSON,
+ * with an offset and a leader epoch for each partition:
+ *
+ * <pre>{"version":1,"cluster":"…","topic":"…","errorRows":0,"offsets":{"0":[150,3],"1":[0,-1]}}</pre>
+ *
+ * @param marks the offset and leader epoch of each partition; empty until the first commit
+ * @param errorRows how many of the rows have an error
+ * @param former the last offsets in the table's earlier source topics, by topic id, the oldest first. A restore may
+ *     bring such a topic back. These offsets are stored as {@code "former":{"…":{"0":[150,3]}}}
+ */
+public record IcebergCommittedOffsets(
+        TableSourceTopicId origin,
+        Map<Integer, TableSourceOffset> marks,
+        long errorRows,
+        Map<String, Map<Integer, TableSourceOffset>> former) {
+    private static final int VERSION = 1;
+    private static final int FORMER_MAX = 20;
+
+    public IcebergCommittedOffsets {
+        marks = Map.copyOf(marks);
+        former = Collections.unmodifiableMap(new LinkedHashMap<>(former));
+    }
+
+    /** Creates the position of a table that has had only one source topic. */
+    public IcebergCommittedOffsets(TableSourceTopicId origin, Map<Integer, TableSourceOffset> marks, long errorRows) {
+        this(origin, marks, errorRows, Map.of());
+    }
+
+    /** The position after a round, which may have adopted another topic. */
+    IcebergCommittedOffsets movedTo(TableSourceTopicId next, Map<Integer, TableSourceOffset> nextMarks) {
+        LinkedHashMap<String, Map<Integer, TableSourceOffset>> left = new LinkedHashMap<>(former);
+        // A mirror's copy in another cluster continues the offsets, and may hand later ones back to the former topic.
+        if (next.clusterId().equals(origin.clusterId())) {
+            left.put(origin.topicId(), marks);
+        }
+        left.remove(next.topicId());
+        if (left.size() > FORMER_MAX) {
+            left.pollFirstEntry();
+        }
+        return new IcebergCommittedOffsets(next, nextMarks, errorRows, left);
+    }
+
+    /** How far the table has the records of a topic. Empty if it was never written from that one. */
+    Optional<Map<Integer, TableSourceOffset>> marksIn(TableSourceTopicId topic) {
+        return topic.topicId().equals(origin.topicId())
+                ? Optional.of(marks)
+                : Optional.ofNullable(former.get(topic.topicId()));
+    }
+
+    public static IcebergCommittedOffsets ofNewTable(TableSourceTopicId origin) {
+        return new IcebergCommittedOffsets(origin, Map.of(), 0);
+    }
+
+    public IcebergCommittedOffsets plusErrorRows(long count) {
+        return new IcebergCommittedOffsets(origin, marks, errorRows + count, former);
+    }
+
+    public String encoded() {
+        JsonObject json = new JsonObject();
+        json.addProperty("version", VERSION);
+        json.addProperty("cluster", origin.clusterId());
+        json.addProperty("topic", origin.topicId());
+        json.addProperty("errorRows", errorRows);
+        json.add("offsets", encoded(marks));
+        if (!former.isEmpty()) {
+            JsonObject topics = new JsonObject();
+            former.forEach((id, last) -> topics.add(id, encoded(last)));
+            json.add("former", topics);
+        }
+        return json.toString();
+    }
+
+    private static JsonObject encoded(Map<Integer, TableSourceOffset> marks) {
+        JsonObject offsets = new JsonObject();
+        new TreeMap<>(marks).forEach((partition, mark) -> {
+            JsonArray pair = new JsonArray();
+            pair.add(mark.offset());
+            pair.add(mark.epoch());
+            offsets.add(partition.toString(), pair);
+        });
+        return offsets;
+    }
+
+    /** Throws an unchecked exception for any other text, and for the position of a later version. */
+    public static IcebergCommittedOffsets decode(String text) {
+        JsonObject json = JsonParser.parseString(text).getAsJsonObject();
+        if (json.get("version").getAsInt() != VERSION) {
+            throw new IllegalArgumentException("a later version of Lograft has written it");
+        }
+        Map<String, Map<Integer, TableSourceOffset>> former = new LinkedHashMap<>();
+        if (json.has("former")) {
+            json.getAsJsonObject("former")
+                    .asMap()
+                    .forEach((id, last) -> former.put(id, decodeMarks(last.getAsJsonObject())));
+        }
+        return new IcebergCommittedOffsets(
+                new TableSourceTopicId(
+                        json.get("cluster").getAsString(), json.get("topic").getAsString()),
+                decodeMarks(json.getAsJsonObject("offsets")),
+                json.get("errorRows").getAsLong(),
+                former);
+    }
+
+    private static Map<Integer, TableSourceOffset> decodeMarks(JsonObject offsets) {
+        Map<Integer, TableSourceOffset> marks = new HashMap<>();
+        offsets.asMap().forEach((partition, value) -> {
+            JsonArray pair = value.getAsJsonArray();
+            marks.put(
+                    Integer.valueOf(partition),
+                    new TableSourceOffset(pair.get(0).getAsLong(), pair.get(1).getAsInt()));
+        });
+        return marks;
+    }
+}

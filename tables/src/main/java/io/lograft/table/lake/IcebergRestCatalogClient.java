@@ -1,0 +1,95 @@
+package io.lograft.table.lake;
+
+import io.lograft.cli.table.IcebergTableDestination;
+import io.lograft.table.column.IcebergMetadataColumns;
+import io.lograft.table.commit.TableSourceTopicId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.catalog.Namespace;
+import org.apache.iceberg.catalog.SessionCatalog.SessionContext;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.NoSuchNamespaceException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.rest.HTTPClient;
+import org.apache.iceberg.rest.RESTSessionCatalog;
+import org.apache.iceberg.rest.RESTUtil;
+
+/** Loads or creates a table in an Iceberg REST catalog. It ignores the catalog's settings for file access. */
+public final class IcebergRestCatalogClient implements IcebergTableCatalog {
+    /** By default Iceberg's client waits without a limit, retries for half a minute, and reports each commit. */
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "rest.client.connection-timeout-ms", "10000",
+            "rest.client.socket-timeout-ms", "30000",
+            "rest.client.max-retries", "1",
+            "rest-metrics-reporting-enabled", "false");
+
+    private final SessionContext session = SessionContext.createEmpty();
+    private final IcebergFileIo files;
+    private final IcebergTableDestination destination;
+    private final TableIdentifier name;
+    private final Map<String, String> properties = new HashMap<>(DEFAULTS);
+
+    /** Null until the catalog has answered. */
+    private RESTSessionCatalog catalog;
+
+    public IcebergRestCatalogClient(
+            TableFileStore store, IcebergTableDestination destination, String topic, Map<String, String> config) {
+        this.files = new IcebergFileIo(store);
+        this.destination = destination;
+        this.name = TableIdentifier.of(Namespace.of(destination.namespace().split("\\.", -1)), topic);
+        properties.putAll(config);
+        properties.put("uri", destination.catalog().orElseThrow());
+    }
+
+    @Override
+    public IcebergTable load(TableSourceTopicId origin) throws IOException {
+        connect();
+        try {
+            return new IcebergTable(catalog.loadTable(session, name), files);
+        } catch (NoSuchTableException | NoSuchNamespaceException missing) {
+            return new IcebergTable(create(origin), files);
+        }
+    }
+
+    private void connect() throws IOException {
+        if (catalog != null) {
+            return;
+        }
+        RESTSessionCatalog connecting = new RESTSessionCatalog(
+                config -> HTTPClient.builder(config)
+                        .uri(config.get("uri"))
+                        .withHeaders(RESTUtil.configHeaders(config))
+                        .build(),
+                (context, config) -> files);
+        try {
+            connecting.initialize("lograft", properties);
+            catalog = connecting;
+        } finally {
+            if (catalog == null) {
+                connecting.close();
+            }
+        }
+    }
+
+    private Table create(TableSourceTopicId origin) {
+        if (!catalog.namespaceExists(session, name.namespace())) {
+            catalog.createNamespace(session, name.namespace(), new HashMap<>());
+        }
+        return catalog.buildTable(session, name, IcebergMetadataColumns.SCHEMA)
+                .withPartitionSpec(IcebergMetadataColumns.BY_DAY)
+                .withLocation(
+                        destination.url().map(url -> url + "/" + name.name()).orElse(null))
+                .withProperties(IcebergTable.firstProperties(origin))
+                .withProperty("write.metadata.delete-after-commit.enabled", "true")
+                .create();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (catalog != null) {
+            catalog.close();
+        }
+    }
+}
