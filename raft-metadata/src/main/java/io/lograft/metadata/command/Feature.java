@@ -69,7 +69,7 @@ public enum Feature {
     REPLICA_ADOPTION(7, "moved replicas that `metadata restore` adopts"),
     STANDBY_MIRRORS(7, "mirrored queues, users and ACL changes"),
     DEAD_LETTERS_ON_EXPIRY(7, "dead letters for records that retention deletes"),
-    DEAD_LETTER_PRINCIPAL(7, "dead letters written with their chooser's ACLs"),
+    DEAD_LETTER_PRINCIPAL(7, "storing which user chose a dead-letter topic"),
     SCRUB(7, "the scrub"),
 
     SUBNET_ACLS(8, "new ACLs for subnets");

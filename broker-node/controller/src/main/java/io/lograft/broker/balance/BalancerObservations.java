@@ -94,7 +94,7 @@ final class BalancerObservations {
         outageMs = nowMs;
     }
 
-    /** When a round last found an {@link NetworkOutageDetector}; far in the past if none has. */
+    /** When a round last found a {@link NetworkOutageDetector}; far in the past if none has. */
     long outageMs() {
         return outageMs;
     }

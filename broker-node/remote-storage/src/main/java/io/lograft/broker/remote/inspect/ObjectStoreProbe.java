@@ -18,7 +18,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Runs one broker's write, read and delete steps of a {@link ObjectStoreAccessCheck}. Its test object has the key
+ * Runs one broker's write, read and delete steps of an {@link ObjectStoreAccessCheck}. Its test object has the key
  * {@code CLUSTER-ID/check/CHECK-ID/BROKER-ID}. Blocking; thread-safe.
  *
  * @param url empty if this broker has no store
