@@ -6,8 +6,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The stream through which commands print text, in UTF-8. Clients choose names and messages, so characters that could
- * steer a terminal or forge a line are escaped:
+ * The UTF-8 stream to which CLI commands print. Their output includes names and messages that any client of the cluster
+ * may have chosen. So the stream escapes characters that could control the terminal or forge a line of output:
  *
  * <ul>
  *   <li>{@code println} prints exactly one line, and escapes line breaks and tabs too.

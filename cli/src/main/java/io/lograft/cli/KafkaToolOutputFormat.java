@@ -6,10 +6,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Replaces a command's {@link OutputFormat} with Kafka's format when the command runs as one of Kafka's tools.
+ * Makes a CLI command print in Kafka's format instead of its usual {@link OutputFormat}, when the command stands in for
+ * one of Kafka's command-line tools.
  *
- * @param results receives the results, which the command then does not print
- * @param records returns the bytes to print for a record
+ * @param results if present, the command passes its results to this callback instead of printing them
+ * @param records if present, converts a consumed record to the bytes to print
  */
 public record KafkaToolOutputFormat(
         Optional<Consumer<CliCommandResult>> results, Optional<Function<ConsumerRecord, byte[]>> records) {

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the producer reject a delayed record that retention would delete before it is due. A topic's retention is
- * looked up at its first delayed record, and cached for a minute. If the lookup fails, the record is accepted.
- * Thread-safe.
+ * Makes the SDK's producer reject a record whose delivery time is so late that retention would delete the record first.
+ * A topic's retention is looked up for the first record that has a delivery time, and is cached for a minute. If the
+ * lookup fails, the record is accepted. Thread-safe.
  */
 final class DeliveryDelayChecker {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryDelayChecker.class);

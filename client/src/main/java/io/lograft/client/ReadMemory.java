@@ -2,11 +2,11 @@ package io.lograft.client;
 
 /**
  * A memory budget for a consumer's fetched and decompressed batches. It is meant for a process that runs consumers on
- * behalf of clients, as a broker does for its simple API.
+ * behalf of clients, as a broker does for gRPC clients that use no SDK.
  *
- * <p>If memory is refused, the consumer drops what it has fetched of that partition, and fetches it again in its next
- * poll. Each poll releases the memory of the previous poll's records. The owner of this object must release what is
- * still held when the consumer closes.
+ * <p>If the budget refuses memory for a batch, the consumer drops what it has fetched from that batch's partition, and
+ * fetches the data again in its next poll. Each poll releases the memory of the previous poll's records. When the
+ * consumer closes, the owner of this budget must release the memory that is still reserved.
  *
  * <p>Implementations must be thread-safe, and must not block.
  */

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the result of {@code Producer.send} to the application, through a future or a callback. Before the record is
- * sent, the sending thread supplies the record's timestamp and the producer's counters of acknowledged and failed
- * records.
+ * Delivers the result of one {@code Producer.send} to the application, through a future or a callback, and counts the
+ * record as acknowledged or failed. Before the record is sent, the sending thread must supply the counters to update,
+ * and the record's timestamp for the result.
  */
 interface SendResultNotifier extends ProducedRecordCallback {
 

@@ -1,15 +1,16 @@
 package io.lograft.record;
 
 /**
- * Extra producer sequence information that accompanies a batch, because the batch header holds only one sequence and a
- * count. Pure.
+ * The producer sequence information that is sent along with a batch, because the batch header holds only one sequence
+ * and a count. It mainly serves named producers, which use a fixed name to avoid duplicates across their restarts. Does
+ * no I/O.
  *
  * @param first the sequence of the first record; 0 if it is the header's base sequence
  * @param previous the sequence that the producer sent to the partition before this batch, 0 for none
- * @param isOldestPending whether an ordinary idempotent producer is resending from this batch, so that no earlier batch
- *     is unacknowledged
- * @param idOfName the producer id that the client sent, if the broker has replaced it by
- *     {@link NamedProducerId#ofUser}; else 0
+ * @param isOldestPending true if an ordinary idempotent producer is resending, and this is its oldest unacknowledged
+ *     batch
+ * @param idOfName the producer id that a named producer sent, if the broker has replaced it with a per-user id
+ *     ({@link NamedProducerId#ofUser}); otherwise 0
  * @param hasEpochPerTransaction whether each transaction of the producer has an epoch of its own, and so begins at
  *     sequence 0
  */

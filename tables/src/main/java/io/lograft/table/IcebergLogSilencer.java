@@ -6,8 +6,8 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns off the logs of Iceberg, Parquet and Hadoop in a table worker. Iceberg logs a stack trace for each retry, and
- * the worker reports failures itself in one line.
+ * Turns off the logging of the Iceberg, Parquet and Hadoop libraries in the process that writes topics to Iceberg
+ * tables. Iceberg would log a stack trace for each retry, whereas that process reports a failure itself in one line.
  */
 final class IcebergLogSilencer {
     private IcebergLogSilencer() {}

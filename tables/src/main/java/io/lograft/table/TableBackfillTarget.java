@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The offsets that the initial copy (backfill) of a topic into an Iceberg table must reach: each partition's end offset
- * when the table's writer first saw that partition. Pure.
+ * Tracks the offsets that the initial copy (backfill) of a topic into an Iceberg table must reach: each partition's end
+ * offset when the table's writer first saw that partition. Does no I/O.
  */
 final class TableBackfillTarget {
     private final Map<Integer, Long> ends = new HashMap<>();

@@ -3,8 +3,8 @@ package io.lograft.table;
 import io.lograft.cli.Main;
 
 /**
- * The main class of the CLI with the worker that writes topics to Iceberg tables included. The launch scripts use this
- * class for {@code table run}.
+ * The main class that the launch scripts use for {@code table run}. It starts the ordinary CLI, and supplies it with
+ * the code that writes topics to Iceberg tables.
  */
 public final class TableMain {
     private TableMain() {}

@@ -11,9 +11,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Buffers the records of one Iceberg commit, grouped by day. An open Parquet file takes megabytes, and timestamps may
- * span any number of days. To avoid an open file for every day, the records wait here, and are written one day at a
- * time.
+ * Buffers the records of one Iceberg commit, grouped by the day of their timestamps. Each day needs its own Parquet
+ * file, an open file takes megabytes of memory, and a commit may span many days. So the records wait here, and are then
+ * written one day at a time.
  */
 final class TableRecordBuffer {
     private static final long DAY_MS = 86_400_000;

@@ -27,9 +27,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The options, clients, file store and memory budget that all Iceberg tables of a worker share.
+ * The options, clients, file store and memory budget of a table worker, the process that writes topics to Iceberg
+ * tables. All tables of the process share them.
  *
- * @param warnings takes lines for the person who runs the worker, from any thread
+ * @param warnings prints a warning for the operator; any thread may call it
  */
 record TableWorkerContext(
         IcebergExportParameters job,

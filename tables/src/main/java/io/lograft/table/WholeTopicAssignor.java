@@ -14,8 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Assigns topics to the workers that write them to Iceberg tables. All partitions of a topic go to one worker, because
- * a table has one writer. A topic moves only to balance the workers' topic counts. Pure.
+ * The consumer group assignor for the workers that write topics to Iceberg tables. All partitions of a topic go to one
+ * worker, because a table has one writer. A worker gives up a topic only to even out the number of topics per worker.
+ * Does no I/O.
  */
 final class WholeTopicAssignor implements Assignor {
     @Override

@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * Drives benchmark load through Lograft's Java SDK. To match Kafka's client, a producer's linger time applies to its
- * partitions together, and consumers copy each value.
+ * Produces and consumes a benchmark's records with Lograft's Java SDK. For a fair comparison it imitates Kafka's client
+ * in two ways: all of a producer's partitions share one linger time, and consumers copy each record's value.
  */
 public final class SdkLoadDriver implements BenchClientAdapter {
     private static final ConsumerOptions FROM_START =

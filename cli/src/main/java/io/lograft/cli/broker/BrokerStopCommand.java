@@ -12,7 +12,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code broker stop}: stops a broker on this machine, through {@link BrokerMain}. */
+/**
+ * {@code broker stop}: stops the broker on this machine that was started with the given configuration. The command
+ * passes its arguments to {@link BrokerMain}, which does the work.
+ */
 @Command(
         name = "stop",
         description = "Stop the broker that was started with the same configuration.",

@@ -5,7 +5,10 @@ import io.lograft.client.Diagnostics;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Formats the table columns that {@code client list} and {@code cluster top} share. Pure. */
+/**
+ * Formats the traffic rates and identities of clients as table columns, for the CLI commands {@code client list} and
+ * {@code cluster top}. Does no I/O.
+ */
 final class ClientTableFormatter {
     /** A client that is throttled for less than 1% of its time is not shown as throttled. */
     private static final double THROTTLED_MS_MIN = 10;

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * Checks whether a broker can be stopped safely now. A stop is unsafe if it leaves a partition offline, below min ISR
- * or dependent on a broker whose disk or event loop hangs, or if it leaves the metadata quorum without a majority.
- * Pure.
+ * Checks for the CLI whether a broker can be stopped safely now. A stop is unsafe if it would leave a partition without
+ * a leader or below {@code min.insync.replicas}, or the metadata quorum without a majority. It is also unsafe if a
+ * partition would reach that minimum only by counting a broker whose disk or event loop hangs. Does no I/O.
  */
 final class BrokerStopSafetyChecker {
     private BrokerStopSafetyChecker() {}

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Measures one fault of {@code perf failover}. It waits for a stable cluster, injects the fault, and waits until all
- * partitions accept writes again. It then undoes the fault, and waits for full ISRs and preferred leaders. Not
- * thread-safe.
+ * One trial of the CLI's {@code perf failover}, which measures how a fault interrupts writes. It waits for a stable
+ * cluster, injects the fault, and waits until all partitions accept writes again. It then undoes the fault, and waits
+ * for full ISRs and preferred leaders. Not thread-safe.
  */
 final class FailoverTrial {
     private static final Duration SETTLED_MAX = Duration.ofMinutes(2);

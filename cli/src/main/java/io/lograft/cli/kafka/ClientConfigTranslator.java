@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Translates the producer and consumer settings given to a Kafka tool into options of Lograft's commands. A setting
- * without a counterpart is rejected if records or offsets would differ without it, and otherwise ignored with a note.
- * Pure.
+ * Translates the producer and consumer settings given to one of Kafka's command-line tools into options of the Lograft
+ * command that implements the tool. If Lograft has no counterpart for a setting, the setting is ignored with a note.
+ * But if ignoring it would change records or offsets, it is rejected. Does no I/O.
  */
 final class ClientConfigTranslator {
     static final String AUTOMATIC_REASON = "the client here does that by itself";

@@ -7,10 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An entity on the command line of {@code kafka-configs.sh}, such as a topic, a broker or a user. Pure.
+ * An entity named on the command line of {@code kafka-configs.sh}, such as a topic, a broker or a user. Does no I/O.
  *
- * @param type in the plural, as {@code --entity-type} takes it
- * @param name empty for all of the type; {@link #DEFAULT} for the default of the type
+ * @param type the entity type as {@code --entity-type} takes it, such as {@code topics}
+ * @param name the entity's name. It is absent to select all entities of the type, and {@link #DEFAULT} for
+ *     {@code --entity-default}
  */
 record ConfigEntity(String type, Optional<String> name) {
     static final String DEFAULT = "";

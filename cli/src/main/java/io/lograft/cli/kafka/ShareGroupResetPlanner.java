@@ -15,9 +15,11 @@ import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the offsets for {@code kafka-share-groups.sh --reset-offsets}.
+ * Computes the new start offsets of a share group for the CLI's version of {@code kafka-share-groups.sh
+ * --reset-offsets}.
  *
- * @param topics each like {@code orders} or {@code orders:0,3}; none for all that the group or the file has
+ * @param topics the {@code --topic} arguments, such as {@code orders} or {@code orders:0,3}. An empty list selects all
+ *     of the group's topics or, with {@code --from-file}, all that the file lists for the group
  */
 record ShareGroupResetPlanner(List<String> topics, Target target) {
 

@@ -5,7 +5,7 @@ import java.util.BitSet;
 
 /**
  * Verifies that a load test's numbered records are consumed exactly once, and in order within each lane (a partition or
- * a key). It uses one bit for each record. Pure; not thread-safe.
+ * a key). It uses one bit for each record. Does no I/O. Not thread-safe.
  */
 public final class RecordSequenceVerifier {
     private final BitSet seen = new BitSet();

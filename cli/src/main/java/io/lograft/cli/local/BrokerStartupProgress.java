@@ -6,9 +6,10 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Detects whether a starting broker makes progress, so that the CLI keeps waiting for it. Progress is a newly reported
+ * Detects whether a starting broker makes progress, so that the CLI keeps waiting for it. Progress is a new readiness
  * state, or CPU time spent on local work such as loading classes or recovering logs. CPU time does not count while the
- * broker waits for others, because polling them uses CPU too. Pure; not thread-safe.
+ * broker waits for other brokers, because polling them uses CPU too. The caller supplies the state and the CPU time.
+ * Not thread-safe.
  */
 public final class BrokerStartupProgress {
     private static final Duration WORK_STEP = Duration.ofSeconds(1);

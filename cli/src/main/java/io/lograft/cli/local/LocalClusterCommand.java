@@ -26,7 +26,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code local …}: a cluster on this machine, a process for each broker, for development. */
+/**
+ * {@code local …}: the CLI commands that start, stop and inspect a development cluster on this machine. Each broker
+ * runs as its own process.
+ */
 @Command(name = "local", description = "Run a cluster on this machine, a process for each broker, for development.")
 public final class LocalClusterCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

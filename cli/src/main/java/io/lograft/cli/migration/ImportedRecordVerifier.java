@@ -16,8 +16,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Verifies record by record that a partition matches its source in Kafka's files. An end offset does not show who wrote
- * a log, so {@code kafka import} resumes only after records that it has verified.
+ * Verifies, record by record, that an imported partition matches its source in Kafka's log files. {@code kafka import}
+ * does this before it resumes an import. The partition's end offset alone is not enough, because another producer may
+ * have written the existing records.
  */
 final class ImportedRecordVerifier {
     private static final Duration POLL = Duration.ofMillis(200);

@@ -19,11 +19,11 @@ import java.util.TreeMap;
 
 /**
  * The checkpoint file that lets an interrupted {@code mirror create --reverse} be rerun. That command reverses the
- * direction of mirroring: it saves the records that only this cluster has to a file, and deletes their topics. The
- * checkpoint stays beside that file until the new mirror has recreated the topics.
+ * direction of mirroring between two clusters. It first exports the records that exist only in this cluster, and then
+ * deletes their topics. The checkpoint stays beside the export file until the new mirror has recreated the topics.
  *
- * @param recordCount how many records were saved
- * @param topics the topics as they were when their records were saved, by name
+ * @param recordCount how many records were exported
+ * @param topics the topics as they were at the export, by name
  */
 record ReverseMirrorCheckpoint(long recordCount, SortedMap<String, Topic> topics) {
 

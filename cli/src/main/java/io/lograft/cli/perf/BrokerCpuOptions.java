@@ -8,8 +8,8 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code perf} options that select where the brokers' CPU time is read. The default is each broker's default HTTP
- * port.
+ * The options that tell the CLI's {@code perf} commands how to measure the brokers' CPU time: from local processes, or
+ * from the metrics on the brokers' HTTP ports. Without an option, each broker's default HTTP port is used.
  */
 final class BrokerCpuOptions {
     private static final int HTTP_PORT_STEP = 2;

@@ -1,6 +1,9 @@
 package io.lograft.cli.perf;
 
-/** Counts skipped and repeated offsets in each partition that {@code perf consume} reads. Pure; not thread-safe. */
+/**
+ * Counts skipped and repeated offsets in the partitions that the CLI's {@code perf consume} reads. Does no I/O. Not
+ * thread-safe.
+ */
 final class OffsetContinuityVerifier {
     private final long[] next;
     private long skipped;

@@ -7,8 +7,8 @@ import java.util.Map;
 
 /**
  * Verifies the record values that {@code perf produce} wrote. Each value must be intact, arrive only once, and be in
- * send order within its partition. For each producer run, no value before the last one received may be missing. Pure;
- * not thread-safe.
+ * send order within its partition. Each run of {@code perf produce} numbers its values, and every number up to the
+ * highest one received must arrive. Does no I/O. Not thread-safe.
  */
 final class PerfPayloadVerifier {
     private final PerfPayload payload = new PerfPayload();

@@ -6,14 +6,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The measurements of the quickstart demo, printed at its end as a table or as JSON.
+ * The measurements of the CLI's quickstart demo, printed at its end as a table or as JSON. The demo produces each line
+ * of a file as a record, and reads the lines back with a consumer group. Meanwhile it kills one broker and one
+ * consumer.
  *
  * @param topic the topic that was written
- * @param lines the results for the lines
- * @param writeMs from the first line to the last acknowledgement
- * @param latencies times from sending a line to its acknowledgement
- * @param broker the results for the broker that was killed
- * @param reading the results for the consumer group
+ * @param lines how many lines were written, read twice, and left unread
+ * @param writeMs the time from sending the first line to the last acknowledgement
+ * @param latencies the times from sending a line to its acknowledgement
+ * @param broker the failover and rejoin times of the killed broker
+ * @param reading how long the group took to read all lines, and to take over from the killed consumer
  * @param faults the problems found; empty if every line came back exactly once and in order
  */
 record QuickstartResult(

@@ -14,8 +14,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads the schema registry's contents directly from the files of a log directory that no broker is using, such as a
- * directory below {@code unclaimed/}.
+ * Reads the schema registry's contents directly from the files of a log directory that no broker is using. An example
+ * is a directory below {@code unclaimed/}, where a broker keeps the logs that are unknown to metadata restored from a
+ * backup.
  */
 final class OfflineSchemaRegistryReader {
     private static final TopicPartition LOG = new TopicPartition(InternalTopic.SCHEMAS.topicName(), 0);

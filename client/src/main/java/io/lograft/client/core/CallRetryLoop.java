@@ -4,8 +4,9 @@ import io.lograft.model.Backoff;
 import io.lograft.model.Failure;
 
 /**
- * The retry loop of one SDK call. It makes attempts through a {@link ClientCallRouter} with growing backoff, until one
- * succeeds, the {@link ClientRetryPolicy} forbids a retry, or the deadline passes. Owned by: client loop.
+ * The retry loop of one SDK call. A {@link ClientCallRouter} sends each attempt. The loop retries with growing backoff,
+ * until an attempt succeeds, the {@link ClientRetryPolicy} forbids a retry, or the deadline passes. Owned by: client
+ * loop.
  */
 public final class CallRetryLoop<R> {
     private final ClientCallRouter<R> router;

@@ -1,8 +1,9 @@
 package io.lograft.client.core;
 
 /**
- * Limits how long the SDK waits for something, such as a topic, to appear in the metadata. One timeout starts at a
- * broker's first response, and a longer one limits the whole wait. Pure.
+ * Limits how long the SDK waits for something, such as a topic, to appear in the metadata. The wait ends when either of
+ * two timeouts expires: a short one that counts from a broker's first response, or a longer one that counts from the
+ * start of the wait. Does no I/O.
  */
 public final class ClientMetadataWaitDeadline {
     /** The interval of checks until a broker answers. */

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The committed offsets and partition owners of a group, from which the admin API computes its description and lag.
- * Pure.
+ * A consumer group's committed offsets, and the member that owns each partition. The SDK's admin API computes the
+ * group's description and lag from this record. Does no I/O.
  *
  * @param owners sorted by partition
  */

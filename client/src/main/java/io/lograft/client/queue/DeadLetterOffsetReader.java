@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the original offsets of a queue's dead letters, so that the client can redrive those records (offer them to the
- * workers again). It commits its position in the group {@code QUEUE.redrive}, so each dead letter is read once. It
- * skips other queues' dead letters in the same topic.
+ * Reads the dead-letter topic of a queue (share group), and extracts the original partition and offset of each failed
+ * record. The SDK needs these to have the records delivered again (a redrive). The reader commits its position in the
+ * consumer group {@code QUEUE.redrive}, so each dead letter is read once. Dead letters of other queues in the same
+ * topic are skipped.
  */
 final class DeadLetterOffsetReader {
     private static final String HEADER = "__dlq.errors.";

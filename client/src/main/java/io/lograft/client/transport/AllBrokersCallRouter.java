@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Sends one SDK call to all responsive brokers. If the call fails at one broker, it is retried at all of them, because
- * a consumer group may have moved to another coordinator meanwhile. Owned by: client loop.
+ * Sends one SDK call to all responsive brokers, and collects their responses. If the call fails at one broker, it is
+ * retried at all brokers. Otherwise the combined result could miss a consumer group that has meanwhile moved to a
+ * broker that already responded. Owned by: client loop.
  */
 final class AllBrokersCallRouter<Q, R> implements ClientCallRouter<Map<Integer, R>> {
     private final ClientRpcSender calls;

@@ -9,11 +9,12 @@ import java.nio.ByteBuffer;
  * One partition's fetch result, which the SDK's event loop passes to the consumer's thread in order. It holds either
  * record batches, a position from an offset lookup, or a failure for the application.
  *
- * @param generation how many seeks the partition had seen when the chunk was read; chunks from before the latest seek
- *     are dropped
+ * @param generation the number of seeks on the partition before this chunk was fetched; chunks from before the latest
+ *     seek are dropped
  * @param records whole record batches; null for a position or a failure
- * @param broker the broker that sent the bytes, which count against its flow-control credit
- * @param position the new position, or -1 if it is unchanged
+ * @param broker the broker that sent the batches; their size counts against the bytes that the consumer allows that
+ *     broker to send
+ * @param position the consumer's new position in the partition, or -1 if it is unchanged
  * @param failure null if there is none
  */
 public record FetchedChunk(

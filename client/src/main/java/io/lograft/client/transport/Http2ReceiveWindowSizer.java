@@ -1,6 +1,9 @@
 package io.lograft.client.transport;
 
-/** Chooses the size of one HTTP/2 window from the bytes that arrive in a round trip. Pure. */
+/**
+ * Chooses the size of one HTTP/2 flow-control window, based on how many bytes are received per network round trip. Does
+ * no I/O.
+ */
 final class Http2ReceiveWindowSizer {
     static final int BYTES_MIN = Http2Tuning.FLOW_CONTROL_WINDOW_BYTES;
     static final int BYTES_MAX = 16 << 20;

@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Allocates producer ids for an idempotent producer. All partitions share the newest id, and another is requested when
- * a partition can no longer use it. A partition gets each id only once, because its sequence numbers restart at 0
- * whenever it gets an id. That also holds after its topic was deleted and restored. Owned by: client loop.
+ * Requests producer ids from the brokers for one idempotent SDK producer, and gives them to the partitions that it
+ * writes to. All partitions share the newest id, and another is requested when a partition can no longer use it.
+ *
+ * <p>A partition's sequence numbers restart at 0 whenever it gets an id. So that no sequence number is reused, a
+ * partition never gets the same id twice, even if its topic was deleted and restored. Owned by: client loop.
  */
 final class ProducerIdPool {
     private static final long ATTEMPTS_MS = 30_000;

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Holds a producer's {@link ProducerPartitionWriter} for each partition of a topic, and chooses one for each record by
- * its key's hash. Keyless records stick to one partition until that partition has received a batch's worth of them, or
- * is idle. Immutable, except for the flag that marks the topic as deleted and the choice of sticky partition, on which
- * races are harmless.
+ * Holds a producer's {@link ProducerPartitionWriter} for each partition of a topic, and chooses a record's writer by
+ * the hash of the record's key. Keyless records stick to one partition until that partition has received a batch's
+ * worth of them, or is idle.
+ *
+ * <p>Only two fields change: a flag that marks the topic as deleted, and the current partition for keyless records.
+ * Threads may race to choose that partition, which is harmless.
  */
 public final class ProducerTopicWriters {
     private static final long SEQUENCES_TOGETHER = 1_000;

@@ -1,8 +1,9 @@
 package io.lograft.metadata.codec;
 
 /**
- * Thrown when bytes are not a metadata command, record or reply that this version knows. The message identifies them as
- * far as possible. A voter that finds such bytes in its log or store must stop.
+ * Thrown when bytes cannot be decoded as any metadata command, record or reply that this version of Lograft knows. The
+ * exception's message identifies the bytes as far as possible. A member of the metadata quorum that finds such bytes in
+ * its Raft log or metadata store must stop.
  */
 public final class UnknownMetadataException extends RuntimeException {
     private static final long serialVersionUID = 1L;

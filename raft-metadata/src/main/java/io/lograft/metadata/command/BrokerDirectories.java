@@ -8,9 +8,9 @@ import java.util.List;
  *
  * @param usable the directories that are online
  * @param full the usable directories that currently reject writes; their replicas can still be read
- * @param offline directories that are still configured but have become unusable, and whose replicas may come back. One
- *     that is usable again stays in this list until the broker is unfenced, so that the broker can check whether it is
- *     stale
+ * @param offline the directories that are still configured but have become unusable, and whose replicas may come back.
+ *     A directory that returns stays in this list until the broker is unfenced, because the broker needs the entry to
+ *     check whether the directory is an outdated copy
  */
 public record BrokerDirectories(List<DirectoryId> usable, List<DirectoryId> full, List<Offline> offline) {
 

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 /**
  * The state of a mirror's continuous copying of ACLs and users from its source cluster.
  *
- * @param seen the fingerprints of the source's entries at the last copy. They distinguish an entry that the source has
- *     removed from one that was added locally
+ * @param seen a fingerprint of each ACL or user entry that the source had at the last copy. When an entry exists only
+ *     in this cluster, the fingerprints show whether the source has removed it or it was added locally
  */
 public record FollowedAccess(Scope scope, SortedSet<Long> seen) {
     public static final FollowedAccess NONE = new FollowedAccess(Scope.NONE, new TreeSet<>());

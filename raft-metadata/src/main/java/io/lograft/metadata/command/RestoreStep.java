@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * One idempotent metadata change in the restore of a topic or a cluster. {@link Undelete} and {@link AdoptReplicas} are
- * used on their own. The others restore a cluster from remote storage, in the order in which they are declared.
+ * each a complete operation. Restoring a cluster from remote storage takes the steps {@link Begin}, {@link Adopt},
+ * {@link Create} and {@link Finish}, in that order.
  */
 public sealed interface RestoreStep {
     /**

@@ -12,12 +12,14 @@ import java.util.stream.IntStream;
  * Extra metadata about a topic's history: replicas that it still lacks, when partitions were added, skipped offset
  * ranges, and renames.
  *
- * @param wantedReplicaCount the intended replication factor of a topic that was created while brokers were down; 0 once
- *     it is reached
- * @param partitionsAddedMs when partitions were added, by the first partition number of each addition
- * @param offsetGaps the skipped offsets, by partition number. Partitions that were added after the last gap are omitted
- * @param renamedEpochs each partition's first leader epoch after the last restore under another name. Partitions that
- *     were added later are omitted
+ * @param wantedReplicaCount the intended replication factor of a topic that was created with fewer replicas because
+ *     brokers were down; 0 once the topic has them all
+ * @param partitionsAddedMs the time of each increase of the partition count, keyed by the number of the first new
+ *     partition
+ * @param offsetGaps the offset ranges that each partition has skipped after a restore or failover, to avoid reusing the
+ *     offsets of lost records. Indexed by partition number; partitions that were added after the last gap are omitted
+ * @param renamedEpochs for a topic that was restored under another name: each partition's first leader epoch under the
+ *     present name. Partitions that were added later are omitted
  */
 public record TopicGrowth(
         int wantedReplicaCount,

@@ -10,15 +10,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Links a mirrored topic to its source topic, and holds its mirroring state. The link outlives its mirror, because a
- * failback needs its end offsets.
+ * The metadata that links a mirrored topic to its topic in the source cluster, and holds its mirroring state. The link
+ * is kept after the mirror is deleted, because a later switch back to the source cluster (failback) needs to know where
+ * the copied records end. The states are:
  *
  * <pre>
  * MIRRORING ⇄ STOPPING → PROMOTED | FAILED_OVER
  * </pre>
  *
- * @param mirror empty once the mirror is deleted
- * @param endOffsets where the copied records of each partition end; empty while the topic is read-only
+ * @param mirror the mirror's name; empty once the mirror is deleted
+ * @param endOffsets where the copied records of each partition end; empty until a promotion or failover makes the topic
+ *     writable
  */
 public record TopicLink(
         TopicId topic, String mirror, Origin origin, State state, List<Long> endOffsets, Findings findings) {

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Seals a deleted topic that uses remote storage: the topic is hidden from clients, but keeps its replicas until they
- * have uploaded all records. Meanwhile it has one of the {@link SealedNames}, and its {@link DeletedTopicRecord} keeps
- * the real name.
+ * Keeps a deleted topic that uses remote storage until its replicas have uploaded all records. Such a topic is called
+ * <i>sealed</i>. It is hidden from clients under an internal name ({@link SealedNames}), and the original name is saved
+ * in the topic's {@link DeletedTopicRecord}.
  */
 final class DeletedTopicSealer {
     private DeletedTopicSealer() {}

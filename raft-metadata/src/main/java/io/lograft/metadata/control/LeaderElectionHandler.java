@@ -12,8 +12,9 @@ import io.lograft.model.PartitionId;
 import java.util.Optional;
 
 /**
- * Handles the metadata command for explicit leader elections, like Kafka's ElectLeaders. It elects the preferred
- * replica or, in an operator's unclean election, the live replica that probably lacks the fewest records (P6).
+ * Handles the metadata command for explicit elections of partition leaders, like Kafka's ElectLeaders. A preferred
+ * election picks the preferred replica. An unclean election picks the live replica that probably lacks the fewest
+ * records. With an unclean election, an operator overrides guarantee P6 (durability comes before availability).
  */
 final class LeaderElectionHandler {
     private final ClusterImage image;

@@ -12,21 +12,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Handles a partition leader's request to the controller to be replaced, because its disk has stalled or its ISR stays
- * too small. The first case on the left that applies gives the outcome on the right. An eligible replica is outside the
- * ISR, but has every committed record.
+ * Chooses, on the controller, a new leader for a partition whose leader has asked to be replaced, because its disk has
+ * stalled or its ISR stays too small. It prefers an ISR member to an eligible replica, which is outside the ISR but has
+ * every committed record.
  *
  * <pre>
- * another ISR member is live         the healthiest leads; the old leader leaves the ISR if that stays large enough,
- *                                    so that it neither delays commits nor leads again before it has caught up
- *                                    and flushed
- * else an eligible replica is live   the healthiest leads, alone in the ISR; the others, including the old leader,
- *                                    stay or become eligible
- * else                               refused
+ * first case that applies       outcome
+ * another ISR member is live    The healthiest such member leads. The old leader leaves the ISR, if the ISR
+ *                               stays large enough. It then neither delays commits nor leads again before
+ *                               it has caught up and flushed.
+ * an eligible replica is live   The healthiest such replica leads, alone in the ISR. The other candidates
+ *                               and the old leader stay or become eligible.
+ * neither is live               The request is refused.
  * </pre>
  *
- * <p>Among equally healthy replicas, the first in assignment order leads. A replica is never chosen if its broker is
- * being drained of leaderships, or if it still shows symptoms and the controller rates it less healthy than the leader.
+ * <p>Among equally healthy replicas, the first in assignment order leads. Replicas on a broker that is being drained of
+ * leaderships are skipped. So is a replica that is still slow or stalled, if the controller rates it less healthy than
+ * the leader.
  */
 final class LeadershipTransferHandler {
     private final ClusterImage image;

@@ -19,11 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Handles the metadata commands with which a broker reports failed or full log directories, and assigns replicas to
- * directories.
+ * Handles two metadata commands that brokers send to the controller: one reports failed or full log directories, and
+ * the other assigns replicas to directories.
  *
- * <p>A broker uses a directory for a replica only after that assignment is stored in the cluster metadata. So a replica
- * never has records elsewhere, and a replica whose directory is gone is never mistaken for a new, empty one.
+ * <p>A broker uses a directory for a replica only after that assignment is stored in the cluster metadata. So the
+ * metadata always shows where a replica's records are, and a replica whose directory is gone is never mistaken for a
+ * new, empty one.
  */
 final class LogDirectoryCommandHandler {
     private final BrokerImage broker;

@@ -21,9 +21,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Handles the metadata commands for the steps of a mirror's promotion or failover, which make mirrored topics writable.
- * A step is stored in one metadata log entry, together with any changes that it makes to the topics' mirroring states.
- * So either all topics of an attempt become writable, or none does.
+ * Handles the metadata commands of a mirror's change-over: a promotion or failover, which makes the topics that were
+ * copied from another cluster writable. Each step of a change-over is stored in one metadata log entry, together with
+ * the step's changes to the topics' mirroring states. So either all topics of the change-over become writable, or none
+ * does.
  */
 final class MirrorChangeOverHandler {
     private static final MetadataCommandResult NOTHING_TO_DO =

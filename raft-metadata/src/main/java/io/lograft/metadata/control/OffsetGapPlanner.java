@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Computes the {@link OffsetGaps} that a topic skips after a restore or failover has lost its newest records, so that
- * their offsets are not reused. There are no gaps before metadata version 7. Pure.
+ * Computes the ranges of offsets ({@link OffsetGaps}) that a topic skips after a restore from backup or a mirror
+ * failover. The topic may have lost its newest records then, and new records must not reuse their offsets. No offsets
+ * are skipped before metadata version 7. Does no I/O.
  */
 public final class OffsetGapPlanner {
     private OffsetGapPlanner() {}

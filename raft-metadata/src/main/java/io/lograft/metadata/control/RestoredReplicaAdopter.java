@@ -19,9 +19,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * After metadata are restored from a backup ({@link MetadataImageRestorer}), adds the replicas that have moved to
- * another broker or disk since that backup. A partition lists both its old and its added replicas until its leader
- * election, which keeps the best replicas, up to the original replication factor. Pure.
+ * Updates partition assignments after the cluster metadata is restored from a backup ({@link MetadataImageRestorer}). A
+ * replica may have moved to another broker or disk since the backup, so this class adds the location where its log is
+ * found now.
+ *
+ * <p>A partition then lists both its old and its added replicas. Its next leader election keeps as many as the original
+ * replication factor, and prefers live replicas with the most records. Does no I/O.
  */
 public final class RestoredReplicaAdopter {
     private RestoredReplicaAdopter() {}

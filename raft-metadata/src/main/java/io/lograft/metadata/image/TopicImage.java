@@ -14,11 +14,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The immutable metadata of a topic and its partitions, which are indexed by partition number.
+ * The immutable metadata of a topic and its partitions, which are indexed by partition number. It also records whether
+ * the topic was restored from a backup, because a restore may lose records.
  *
- * @param restoredEpoch the leader epoch at which its partitions continued after the last restore that may have lost
+ * @param restoredEpoch the leader epoch at which the partitions resumed after the last restore that may have lost
  *     records; 0 if there was none
- * @param restoredMs when this cluster last restored it after a deletion; 0 if it never has, or if that lost nothing
+ * @param restoredMs when this cluster last restored the topic after a deletion; 0 if it never has, or if that restore
+ *     lost no records
  */
 public record TopicImage(
         TopicId id,

@@ -17,11 +17,12 @@ import java.util.function.Predicate;
 
 /**
  * Spreads preferred leaders evenly over the brokers of a reassignment plan. It only reorders replica lists, so no data
- * moves. It balances each topic first, and then the totals while keeping each topic balanced. The brokers' leader
- * counts end up at most one apart, if the replicas are spread evenly enough. Pure; an instance balances one plan.
+ * moves. It balances each topic first, and then the brokers' totals while keeping each topic balanced. The brokers'
+ * leader counts end up at most one apart, if the replicas are spread evenly enough. Does no I/O; an instance balances
+ * one plan.
  *
- * <p>A leadership moves from an overloaded broker to an underloaded one along a shortest augmenting path, as in a
- * network flow.
+ * <p>An overloaded broker may share no partition with an underloaded one. Leaderships therefore move along the shortest
+ * chain of brokers between the two, like an augmenting path in a network flow.
  */
 final class PreferredLeaderBalancer {
     private final SortedMap<TopicPartition, List<Integer>> plan;

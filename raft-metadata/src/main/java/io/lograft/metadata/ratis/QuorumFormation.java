@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bootstraps the metadata quorum: decides from the other voters' reports whether a voter with an empty metadata
- * directory may start. A quorum forms only once, when all configured voters are up and empty.
+ * Bootstraps the metadata quorum. A voter whose metadata directory is empty uses this class to decide, from the other
+ * voters' reports, whether it may start voting. A quorum forms only once, when all configured voters are up and have
+ * empty directories.
  *
- * <p>Afterwards, an empty voter may start only if the others list its directory id among the initial voters. If they do
- * not, the voter has lost its votes and its acknowledged entries, and stays out until an operator adds it as a new
- * voter. Each voter stores one set of initial voters permanently, so two different sets can never both have a majority.
+ * <p>After that, a voter with an empty directory may start only if another voter lists that directory's id among the
+ * initial voters. A different id means that the original directory is lost, with its Raft votes and acknowledged
+ * entries. The broker then stays out of the quorum until an operator adds it as a new voter.
+ *
+ * <p>Each voter permanently stores one set of initial voters, so two different sets can never both have a majority.
  */
 public final class QuorumFormation {
     /** The prefix of the status message of a voter that waits for the others to form a new quorum. */

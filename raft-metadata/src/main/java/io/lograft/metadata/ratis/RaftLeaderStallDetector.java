@@ -1,9 +1,9 @@
 package io.lograft.metadata.ratis;
 
 /**
- * Detects that the Raft leader's own disk has stalled. Such a leader commits nothing, but its heartbeats prevent an
- * election. A stall counts only if another voter has stored more, since otherwise no voter would do better. Pure; used
- * by one thread.
+ * Detects that the Raft leader's own disk has stalled, so that the leader can transfer its leadership. Such a leader
+ * commits nothing, but its heartbeats prevent an election. A stall counts only if another voter has stored more
+ * entries, since otherwise no voter would be a better leader. Does no I/O. Not thread-safe.
  */
 final class RaftLeaderStallDetector {
     static final long STALL_TIMEOUT_MS = 2_000;

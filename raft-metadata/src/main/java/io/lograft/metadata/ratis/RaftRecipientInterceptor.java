@@ -16,9 +16,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Rejects Raft requests that are addressed to another voter. They arrive when that voter's host name still resolves to
- * an IP address that this broker has taken over. Ratis would serve them, and the leader would count this voter's
- * acknowledgements twice. Thread-safe.
+ * Rejects Raft requests that are addressed to another voter of the metadata quorum. Such requests arrive when the other
+ * voter's host name still resolves to an IP address that this broker has taken over. Without this check, Ratis (the
+ * Raft library) would serve them, and the leader would count this broker's acknowledgements as those of two voters.
+ * Thread-safe.
  */
 record RaftRecipientInterceptor(RaftPeerId self) implements ServerInterceptor {
     @Override

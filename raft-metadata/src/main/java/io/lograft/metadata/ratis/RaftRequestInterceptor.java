@@ -18,9 +18,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Intercepts other voters' Raft requests before Ratis handles them. It records when each voter was last heard, applies
- * {@link RaftCommitIndexLimiter}, and reports heartbeats, ended streams and pre-votes to
- * {@link EarlyRaftElectionRuntime}. Thread-safe.
+ * Intercepts the Raft requests of the metadata quorum's other voters before the Raft library (Ratis) handles them. It
+ * records when each voter was last heard from, and caps the commit index of appends to work around a Ratis bug
+ * ({@link RaftCommitIndexLimiter}).
+ *
+ * <p>It also reports the leader's heartbeats, the end of the leader's append streams, and pre-votes to
+ * {@link EarlyRaftElectionRuntime}, which uses them to replace a dead leader before the election timeout. Thread-safe.
  */
 final class RaftRequestInterceptor implements GrpcServices.Customizer, ServerInterceptor {
     private final Map<RaftPeerId, Long> lastRequestNs = new ConcurrentHashMap<>();

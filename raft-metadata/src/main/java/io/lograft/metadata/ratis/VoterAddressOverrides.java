@@ -3,10 +3,13 @@ package io.lograft.metadata.ratis;
 import java.util.List;
 
 /**
- * Lets an operator change voters' addresses by editing {@code metadata.voters}. The Raft log keeps the address with
- * which each voter joined, and only a majority could change it. So an entry that was edited since the last start
- * overrides that address locally, also at later starts. An unedited entry creates no override, because it may be stale:
- * its voter may have been replaced since. Pure.
+ * Lets an operator change the addresses of the metadata quorum's voters by editing the setting {@code metadata.voters}.
+ * The Raft log keeps the address with which each voter joined, and changing it there needs a majority, which may be
+ * unreachable at the old addresses.
+ *
+ * <p>So an address that was edited in the setting since the last start overrides the one in the Raft log, on this
+ * broker and also at later starts. An unedited address creates no override, because it may belong to a voter that has
+ * since been replaced. Does no I/O.
  *
  * @param configured {@code metadata.voters} at the last start; empty if unknown
  * @param overrides the addresses that replace those in the Raft log

@@ -7,20 +7,21 @@ import java.util.Map;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Decides when to reconnect to a silent voter of the metadata quorum. Ratis connections have no keepalive, so after a
- * network outage TCP retries only after about as long as the outage lasted, up to two minutes. A silent voter's TCP
- * port is therefore probed repeatedly on a separate connection.
+ * Decides when to reconnect to a silent voter of the metadata quorum. The connections of Ratis, the Raft library, have
+ * no keepalive. After a network outage they wait for TCP's next retry, which takes about as long as the outage lasted,
+ * up to two minutes. To recover sooner, a silent voter's TCP port is probed repeatedly on a separate connection.
  *
  * <ul>
  *   <li>If the port was unreachable and is back, the policy reconnects at once.
- *   <li>If the port stays reachable, the voter is more likely slow than disconnected, and reconnecting would make it
- *       start over. So the policy reconnects after ten seconds, and doubles that delay each time.
+ *   <li>If the port stays reachable, the voter is more likely slow than disconnected, and a new connection would make
+ *       the voter start over. So the policy reconnects after ten seconds, and doubles that delay each time.
  * </ul>
  *
- * <p>The leader normally hears from each voter several times a second, and counts silence from the last response. On
- * other voters, silence matters only while there is no leader, and a vote request ends it.
+ * <p>The quorum's leader normally hears from each voter several times a second, and counts silence from the last
+ * response. Any other voter counts a peer as silent only while there is no leader, and only until that peer requests a
+ * vote.
  *
- * <p>Pure; times are monotonic milliseconds. Owned by: leadership thread.
+ * <p>Does no I/O; the caller passes the time in monotonic milliseconds. Owned by: leadership thread.
  */
 final class VoterReconnectPolicy {
     static final long SILENT_MS = 3_000;

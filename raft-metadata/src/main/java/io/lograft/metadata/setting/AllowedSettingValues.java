@@ -13,9 +13,10 @@ import java.util.regex.Pattern;
  * Parses and validates the values of a setting, like a type and validator in Kafka's {@code ConfigDef}.
  * {@link NumericSettingRange} implements it for integers.
  *
- * <p>The voters of the metadata quorum validate the settings in a metadata command with {@link #parse}, and must all
- * reach the same result. So for a setting that is stored in the metadata, every later build must accept the same texts,
- * except those that {@link #needsKafkaParity} gates by metadata version.
+ * <p>For a setting that is stored in the cluster metadata, later releases must not change which texts {@link #parse}
+ * accepts. Every voter of the metadata quorum validates a new value itself, and all must agree even if they run
+ * different releases. The one exception is the texts for which {@link #needsKafkaParity} returns true, which are
+ * accepted only from metadata version 5 on.
  */
 public interface AllowedSettingValues<T> {
     SettingType type();

@@ -6,11 +6,13 @@ import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 
 /**
- * The allowed values of an integer setting, from {@code min} to {@code max}. Users may write them with a unit.
+ * The allowed values of an integer setting, which users may write with a unit. A value outside {@code min} to
+ * {@code max} is rejected. An accepted value is then clamped to the range from {@code least} to {@code most}, which is
+ * narrower where Kafka accepts more than Lograft supports.
  *
- * @param least a smaller number is accepted, and raised to this one
- * @param most a greater number is accepted, and lowered to this one
- * @param isLimit true if -1 stands for {@code max}
+ * @param least the lowest value that takes effect
+ * @param most the highest value that takes effect
+ * @param isLimit true if users may write -1 for "no limit", which is read as {@code max}
  */
 public record NumericSettingRange<T>(
         SettingType type, long min, long max, long least, long most, boolean isLimit, LongFunction<T> conversion)

@@ -9,10 +9,11 @@ import java.util.function.Function;
  * The definition of one broker, topic or group setting in {@link SettingTable}: its keys, allowed values, default and
  * description.
  *
- * @param defaultText the default in plain form; empty if there is none, or if it is derived from other settings
+ * @param defaultText the default, in the normalized form that {@link #plain} returns; empty if there is no default, or
+ *     if it is derived from other settings
  * @param change when a new value for a broker takes effect
- * @param isNewInMetadata true if metadata version 5 is needed to store it for a topic or a group, or for a broker to
- *     publish its own value in the metadata
+ * @param isNewInMetadata true if storing the setting in the cluster metadata needs metadata version 5. This applies to
+ *     the value of a topic or group, and to the value that a broker publishes for itself
  * @param description full sentences, for users
  */
 public record Setting<T>(

@@ -6,9 +6,11 @@ import static io.lograft.metadata.setting.NumericSettingRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 
 /**
- * Defines the topic policy settings, which restrict the topics that clients may create or change. They are stored in
- * the cluster metadata since metadata version 7. The metadata quorum accepts their patterns and rule lists unparsed, so
- * that its decisions depend on no library. The broker that receives a client's request parses them instead.
+ * Defines the {@code topic.policy.*} settings, which restrict the topics that clients may create or change. The cluster
+ * metadata can store these settings from metadata version 7 on.
+ *
+ * <p>Some values are regular expressions or lists of rules, which are parsed by the broker that receives a client's
+ * request. The metadata quorum stores them as unparsed text, so that its decisions do not depend on a parsing library.
  */
 public final class TopicPolicySettingTable {
     static final SettingSectionBuilder ROWS = new SettingSectionBuilder(SettingSection.POLICIES);

@@ -10,13 +10,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The pure state machine that makes the commits of a topic's records to an Iceberg table exactly-once. Records are
+ * The state machine that ensures that a topic's records are committed to an Iceberg table exactly once. Records are
  * read, written and committed in rounds, and this class decides where each round starts reading and which offsets it
- * commits. Owned by: the table's thread.
+ * commits. Does no I/O. Owned by: the table's thread.
  *
- * <p>A round calls {@link #begin}, then {@link #reached} and {@link #diverged} any number of times, and then
- * {@link #end}. This class never learns a commit's result. Whether the commit succeeded, was rejected, timed out, or
- * was confirmed and then lost, the next round starts at the position stored in the table.
+ * <p>In each round, call {@link #begin}, then report read progress with {@link #reached} and log truncations with
+ * {@link #diverged}, and finally call {@link #end}. The offsets are stored in the table with the rows, and each round
+ * starts at the stored offsets. So this class need not learn whether a commit succeeded, was rejected, timed out, or
+ * was confirmed and then lost.
  */
 public final class TableCommitCore {
     /** How a round begins. */

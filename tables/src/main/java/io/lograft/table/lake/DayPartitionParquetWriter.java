@@ -14,10 +14,10 @@ import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.parquet.Parquet;
 
 /**
- * Writes the rows of one day partition of an Iceberg table to Parquet files, one file at a time.
+ * Writes one day's rows of an Iceberg table, which is partitioned by day, to Parquet files, one file at a time.
  *
- * <p>After a failed write, Parquet would close a file that no reader can open. So a writer that has thrown refuses to
- * finish. It need not be closed then, because its file is only in memory.
+ * <p>If a write fails, closing the current file would store an unreadable file. So once this writer has thrown, it
+ * refuses all further calls. A failed writer needs no cleanup, because its unfinished file is only in memory.
  */
 public final class DayPartitionParquetWriter {
     /** A file is held in memory until it is complete. */

@@ -12,9 +12,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the balancer has observed since this controller was elected: broker reports, average traffic, availability and
- * recent moves. None of it is needed for safety. A new controller starts without it, and only waits longer before
- * optional moves.
+ * What the controller's replica balancer has observed since this controller was elected: the brokers' load reports and
+ * availability, the partitions' average traffic, and recent replica moves.
+ *
+ * <p>Losing these observations is safe. A new controller starts without any, which only delays optional moves, such as
+ * those that even out load.
  */
 final class BalancerObservations {
     /** Load is evened out by its average over about this time, and only once it was watched for as long. */

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A partition in the balancer's {@link PlannedClusterLayout}. Each change of its target replicas updates the load of
- * the affected brokers and disks.
+ * One partition in {@link PlannedClusterLayout}, the replica balancer's model of the cluster after all planned moves.
+ * Changing the partition's target replicas also updates the expected load of the affected brokers and disks.
  */
 final class PlannedPartition {
     private final PartitionId id;

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds brokers with skewed clocks, by comparing the wall-clock times in all heartbeats, including the controller's.
- * Pure.
+ * Finds brokers with skewed clocks. It runs on the controller, and compares the wall-clock times in the heartbeats of
+ * all brokers, including the controller itself. Does no I/O.
  *
  * <p>Owned by: controller loop.
  */

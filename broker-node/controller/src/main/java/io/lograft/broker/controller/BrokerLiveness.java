@@ -19,14 +19,15 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>A broker with an open stream is fenced when it has sent nothing for the session timeout.
- *   <li>If the stream breaks, the controller probes the broker's TCP port. The broker is fenced after a grace period,
- *       or as soon as no process listens there. If it reconnects, or responds to a probe with its broker epoch, it gets
- *       the full session timeout again.
+ *   <li>If the stream breaks, the broker gets a grace period in which to reconnect, and the controller probes its TCP
+ *       port. The broker is fenced when that period ends, or as soon as the port is found closed. A broker that
+ *       reconnects, or responds to the probe with its broker epoch, gets the full session timeout again.
  *   <li>A broker that is draining (leaving its leaderships and ISRs) is fenced as soon as its stream breaks.
- *   <li>Sessions are not in the metadata log, so a new controller gives every broker the session timeout, from the
- *       election, to connect. The former controller is probed and gets only the grace period, unless it responds as a
- *       Raft voter.
- *   <li>After {@link #controllerStalled}, a broker without a stream gets the session timeout once more.
+ *   <li>Sessions are not in the metadata log, so a new controller gives the brokers the session timeout, from the
+ *       election, to connect. The former controller is probed and gets only the grace period. If it still responds as a
+ *       Raft voter, it too gets the session timeout.
+ *   <li>If the controller itself could not read its sockets for a while ({@link #controllerStalled}), a broker without
+ *       a stream gets the session timeout once more.
  * </ul>
  *
  * <p>Owned by: the controller's loop. Call {@link #elected} first, and {@link #tick} when {@link #nextDeadlineMs} is

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Registers brokers on the controller, or resumes their sessions. A broker id that another process seems to hold is
- * reassigned only once that process no longer responds at its port. Owned by: controller loop.
+ * Handles a broker's registration request on the controller: it registers a new broker process, or resumes the session
+ * of a known one. If another process still seems to hold the requested broker id, the controller probes that process's
+ * address. The newcomer gets the id only if the old process turns out to be gone. Owned by: controller loop.
  */
 final class BrokerSessionRegistrar {
     private final ControllerRuntime runtime;

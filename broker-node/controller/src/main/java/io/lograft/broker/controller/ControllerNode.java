@@ -40,13 +40,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a broker's part in the metadata quorum: the controller's gRPC services on every broker, and the Raft server on a
- * voter.
+ * Runs a broker's part in the metadata quorum. Every broker serves the controller's gRPC services. A voter, which is a
+ * member of the quorum, also runs a Raft server.
  *
- * <p>A broker is a voter if its metadata directory says so, or if the configuration lists it as one and the quorum is
- * not yet formed. A listed broker whose directory is new or damaged, while a quorum exists, has lost its Raft state. It
- * continues as a non-voter until an operator replaces it (see {@link #note}). A controller can prepare and add a
- * non-voter without a restart. A voter that learns of its removal stops its Raft server and continues as a broker.
+ * <p>Before the quorum has formed, the configuration determines whether a broker is a voter. Afterwards, the broker's
+ * metadata directory does. If a configured voter then starts with a new or damaged directory, it has lost its Raft
+ * state. It runs as a non-voter until an operator replaces that voter; {@link #note} tells the operator how.
+ *
+ * <p>The controller can turn a running broker into a voter without a restart. A voter that learns of its removal stops
+ * its Raft server and continues as a broker.
  *
  * <p>Thread-safe. One thread opens and closes the metadata directory.
  */

@@ -1,10 +1,10 @@
 package io.lograft.broker.controller;
 
 /**
- * The controller's settings.
+ * The controller's settings for detecting dead brokers and electing preferred leaders.
  *
- * @param liveness when brokers count as gone
- * @param probeTimeoutMs how long a probe may take
+ * @param liveness when a broker counts as dead
+ * @param probeTimeoutMs how long the controller waits for a broker to respond to a liveness probe
  * @param leaderReturn when leaderships return to their preferred replicas
  */
 public record ControllerSettings(LivenessSettings liveness, long probeTimeoutMs, PreferredLeaderSettings leaderReturn) {

@@ -3,15 +3,14 @@ package io.lograft.broker.controller;
 /**
  * The controller's timeouts for fencing brokers, and its backoff for unfencing a flapping broker.
  *
- * @param sessionTimeoutMs a broker that is silent for this long is fenced ({@code broker.session.timeout.ms}); also the
- *     time that it has to find a new controller
- * @param streamGraceMs the time until a broker whose heartbeat stream to the controller has broken, or the former
- *     controller, is fenced
+ * @param sessionTimeoutMs a broker that is silent for this long is fenced ({@code broker.session.timeout.ms}). A broker
+ *     also has this long to find a newly elected controller
+ * @param streamGraceMs how long a broker whose heartbeat stream has broken has to reconnect before it is fenced. After
+ *     an election, the former controller gets the same time
  * @param fenceRetryMs the time after which a fencing that is not yet in the metadata image is resubmitted
  * @param flapWindowMs the window in which a broker's fencings are counted
- * @param flapsFree the number of fencings in the window that cause no delay
- * @param unfenceDelayMs the unfencing delay after the first fencing beyond {@code flapsFree}, which doubles with each
- *     further one
+ * @param flapsFree how often a broker may be fenced in the window before its unfencing is delayed
+ * @param unfenceDelayMs the first such delay; it doubles with each further fencing
  * @param unfenceDelayMaxMs the maximum delay
  */
 public record LivenessSettings(

@@ -5,10 +5,11 @@ import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 
 /**
- * Delays the controller's check for brokers to fence until all heartbeats that have arrived are read. Heartbeats are
- * read by the network threads, which also write the logs, so a slow disk can leave a live broker's heartbeat unread.
- * The check therefore measures a broker's silence only up to the last time since which every network thread has read
- * its sockets. Owned by: controller loop.
+ * Keeps the controller from fencing a broker whose heartbeat has arrived but is still unread. That could happen on a
+ * slow disk, because the network threads that read heartbeats also write the logs.
+ *
+ * <p>The barrier notes the current time, and waits until every network thread has read its sockets. It then runs the
+ * check for expired broker sessions as of the noted time. Owned by: controller loop.
  */
 final class UnreadHeartbeatBarrier {
     private final EventLoop loop;

@@ -10,7 +10,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** The mode and thresholds for detecting sick brokers, from {@link HealthSettingTable}. */
+/**
+ * The settings for detecting sick brokers, which are running but impaired, for example by a hung or slow disk. They
+ * consist of the time thresholds, and of whether the controller acts on a diagnosis. {@link HealthSettingTable} defines
+ * them.
+ */
 public record HealthSettings(boolean acts, long stallMs, long slowFsyncMs, long probationMs) {
     /** The settings of one broker, which was started with the values that {@code configured} gives. */
     public static HealthSettings of(

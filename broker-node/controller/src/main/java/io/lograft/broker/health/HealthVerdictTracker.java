@@ -8,11 +8,12 @@ import io.lograft.metadata.command.HealthVerdict.Stage;
 import java.util.Optional;
 
 /**
- * Tracks the symptoms of one log directory or broker over time, and derives its next health verdict: the controller's
- * diagnosis that it is running, but slow or stalled.
+ * Decides, on the controller, whether one running broker or log directory counts as unhealthy, by tracking its symptoms
+ * (stalls and slowness) over time. The decision is called a health verdict.
  *
- * <p>EXCLUDED and PROBATION move leaderships and ISR membership to healthier replicas. If such moves are not allowed,
- * the verdict is ADVISED ({@code health.mode} is {@code advise}) or WIDESPREAD (most brokers are no healthier).
+ * <p>Under the verdict EXCLUDED, leaderships and ISR membership move to healthier replicas. PROBATION keeps them away
+ * for a while after the symptoms end. Two other verdicts allow no such moves: ADVISED, when {@code health.mode} is
+ * {@code advise}, and WIDESPREAD, when most brokers are no healthier.
  *
  * <pre>
  * current verdict       condition                             next verdict

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The event loop, real or simulated, that runs a coordinator shard: the part of a coordinator that serves one partition
- * of its internal topic. Thread-safe.
+ * The event loop on which a coordinator serves one partition of its internal topic. It is an interface, so that a
+ * simulation can replace the real loop. Thread-safe.
  */
 public interface CoordinatorLoop extends Executor {
     /** Runs a task once, after at least this delay. */

@@ -7,8 +7,9 @@ import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.io.IOException;
 
 /**
- * Gives a coordinator read and write access to the local replica of the internal topic partition that stores its state.
- * The replica may be real or simulated. Thread-safe.
+ * The interface through which a coordinator, such as the group coordinator, reads and appends to the log that stores
+ * its state. That log is the local replica of one partition of an internal topic, such as {@code __consumer_offsets}.
+ * Tests can substitute a simulated replica. Thread-safe.
  */
 public interface CoordinatorPartition {
     /** Returns the topic name and partition number, for messages. */

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Estimates the heap used by the group members in one group coordinator shard, from their records in
- * {@code __consumer_offsets}. Owned by: the shard's loop.
+ * Estimates the heap that the group coordinator uses for the group members of one {@code __consumer_offsets} partition.
+ * The estimate is based on the members' records in that partition. Owned by: the coordinator's event loop for that
+ * partition.
  */
 final class GroupMemberSizeEstimator {
     private static final int MEMBER_BYTES = 1_000;

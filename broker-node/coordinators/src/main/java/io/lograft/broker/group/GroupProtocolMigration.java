@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when a non-empty group migrates between the classic and the consumer (KIP-848) protocol. It is upgraded when
- * the first member of the consumer protocol joins, and downgraded when the last one leaves.
- * {@link GroupProtocolConverter} builds the records.
+ * Decides when a group that has members migrates between the classic and the consumer (KIP-848) protocol. The group is
+ * upgraded when the first member that uses the consumer protocol joins, and downgraded when the last such member
+ * leaves. {@link GroupProtocolConverter} builds the {@code __consumer_offsets} records that store the migrated group.
  *
- * <p>Owned by: the event loop of the group coordinator shard.
+ * <p>Owned by: the group coordinator's event loop for the group's partition of that topic.
  */
 final class GroupProtocolMigration {
     private static final String NEEDS_UPGRADE =

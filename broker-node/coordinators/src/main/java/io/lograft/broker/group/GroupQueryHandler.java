@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Serves read-only queries about the groups and offsets of a group coordinator shard. Owned by: the shard's loop. */
+/**
+ * Serves the group coordinator's read-only queries about the groups and offsets in one partition of
+ * {@code __consumer_offsets}. Owned by: the coordinator's event loop for that partition.
+ */
 final class GroupQueryHandler {
     private final Map<String, Group> groups;
     private final CommittedOffsets offsets;

@@ -5,17 +5,18 @@ package io.lograft.broker.group;
  *
  * @param sessionMsMin the shortest session timeout allowed
  * @param sessionMsMax the longest session timeout allowed
- * @param sessionMsDefault for members of the native API that specify none
- * @param rebalanceMsDefault for members that specify none
+ * @param sessionMsDefault the session timeout of members that use the gRPC API and specify none
+ * @param rebalanceMsDefault the rebalance timeout of members that specify none
  * @param initialDelayMs how long the first rebalance of an empty classic group waits for further members
- * @param membersMax the largest size of a group
- * @param offsetMetadataBytesMax limits the text that comes with an offset
- * @param offsetsRetentionMs offsets that no member reads are removed after this time
- * @param generationBytesMax limits the subscriptions and assignments of a classic group, which are one record
- * @param consumerSessionMs the session timeout of Kafka's clients that use the consumer protocol, which cannot specify
- *     one
- * @param consumerHeartbeatMs how often these clients send a heartbeat
- * @param migration in which directions a group with members may change its protocol
+ * @param membersMax the maximum number of members in a group
+ * @param offsetMetadataBytesMax the maximum size of the metadata string of a committed offset
+ * @param offsetsRetentionMs how long committed offsets are kept for topics that no member reads
+ * @param generationBytesMax the maximum size of a classic group's subscriptions and assignments, which are stored in
+ *     one record
+ * @param consumerSessionMs the session timeout of Kafka clients that use the consumer protocol (KIP-848), in which a
+ *     client cannot choose it
+ * @param consumerHeartbeatMs the heartbeat interval of Kafka clients that use the consumer protocol
+ * @param migration in which directions a non-empty group may switch between the classic and the consumer protocol
  */
 public record GroupSettings(
         int sessionMsMin,

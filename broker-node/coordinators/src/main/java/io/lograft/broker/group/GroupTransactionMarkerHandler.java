@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies transaction markers in the group coordinator, by committing or dropping pending offsets. It keeps each
- * producer's last marker per group for a while, to refuse offsets that arrive after their marker. If offsets stay
- * pending for long, because they arrived after the kept marker had expired, or their marker was lost, the transaction
- * coordinator is queried for the outcome.
+ * Applies transaction markers in the group coordinator, by committing or dropping the transaction's pending offsets. It
+ * keeps each producer's last marker per group for a while, to refuse offsets that arrive after their transaction has
+ * ended.
  *
- * <p>Owned by: the loop of the group's coordinator partition.
+ * <p>Offsets can still get stuck as pending: their marker may be lost, or they may arrive when it is no longer kept. So
+ * if offsets stay pending for long, the transaction coordinator is queried for the outcome.
+ *
+ * <p>Owned by: the event loop of the group's partition of {@code __consumer_offsets}.
  */
 final class GroupTransactionMarkerHandler {
     private static final long RESOLVE_AFTER_MS = 10_000;

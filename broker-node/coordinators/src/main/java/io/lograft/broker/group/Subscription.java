@@ -3,12 +3,12 @@ package io.lograft.broker.group;
 import java.util.List;
 
 /**
- * The topics that a group member subscribes to.
+ * The topics that a group member subscribes to, as the group coordinator stores them.
  *
  * @param assignor the preferred server-side assignor; empty for no preference
  * @param topics topic names, sorted and distinct
- * @param pattern empty, or a regular expression (RE2) for whole names
- * @param reader the principal whose ACLs limit the pattern's matches; empty for no limit
+ * @param pattern a regular expression (RE2) that must match a whole topic name; empty for none
+ * @param reader the principal whose ACLs restrict which topics the pattern matches; empty for no restriction
  */
 public record Subscription(String assignor, List<String> topics, String pattern, String reader) {
     public static final Subscription NONE = new Subscription("", List.of(), "");

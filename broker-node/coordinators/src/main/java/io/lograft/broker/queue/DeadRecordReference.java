@@ -7,10 +7,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Identifies the original of a record in a queue's dead-letter topic, so that the original can be delivered to the
- * queue's workers again (a redrive).
+ * Points to a queue (share group) record that failed and was copied to the dead-letter topic. The reference is used to
+ * deliver the original record to the queue's consumers again (a redrive).
  *
- * @param fingerprint empty if a client has given only the offset, as the SDK of 0.3.0 does
+ * @param fingerprint the data for checking that the offset still holds the same record; empty if a client has given
+ *     only the offset, as version 0.3.0 of the SDK does
  */
 public record DeadRecordReference(long offset, Optional<Fingerprint> fingerprint) {
     /**

@@ -13,11 +13,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A record batch as a queue (share group) reads it: for each record, the offset, the key hash, and the time at which a
- * delayed record is due. Control batches and aborted batches count as empty.
+ * The broker's view of a record batch that it delivers to a queue (share group). It gives each record's offset, key
+ * hash and due time (the earliest time at which a delayed record may be delivered). Control batches and aborted batches
+ * count as empty.
  *
- * <p>The records are decoded only if the batch header is not enough. They are decoded again if the rule for parsing due
- * times changes.
+ * <p>The records are decoded only if the batch header is not enough. A due time is parsed from a record header, so the
+ * records are decoded again if the accepted time formats change.
  */
 public final class QueueBatch {
     public static final long UNREADABLE_TIME = -1;

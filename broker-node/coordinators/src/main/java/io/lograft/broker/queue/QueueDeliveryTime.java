@@ -7,12 +7,15 @@ import java.time.OffsetDateTime;
 import java.util.regex.Pattern;
 
 /**
- * The parsed record header {@code lograft-deliver-at}, which delays a record's delivery from a queue. A numeric
- * timestamp is read in whichever unit gives a date from 2001 to 2286, and otherwise as milliseconds. Leaders that run
- * different versions must parse alike, so a new format needs a new flag in {@link QueueScanSettings}. Pure.
+ * The parsed record header {@code lograft-deliver-at}, which delays a record's delivery from a queue (share group). A
+ * numeric timestamp may be in seconds, milliseconds, microseconds or nanoseconds. The unit that gives a year from 2001
+ * to 2286 is chosen, or milliseconds if none does.
+ *
+ * <p>Successive leaders of a partition must parse a header alike, even if they run different Lograft versions. So any
+ * new format must be enabled by a new flag in {@link QueueScanSettings}. Does no I/O.
  *
  * @param dueMs the delivery time since the Unix epoch; 0 for no delay
- * @param isUnreadable true if the value is meant as a time, but cannot be parsed
+ * @param isUnreadable true if the header has a value that cannot be parsed as a time
  */
 public record QueueDeliveryTime(long dueMs, boolean isUnreadable) {
     static final QueueDeliveryTime NONE = new QueueDeliveryTime(0, false);

@@ -4,11 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The records that one queue partition has leased to a worker in one call.
+ * The records of one partition that a queue (share group) has leased to, that is, locked for, one worker (consumer) in
+ * one call.
  *
- * @param isSuspect true if these records have failed often, so no other record should be delivered with them
- * @param wantsIdleWorker true if the partition's next record waits for a worker that holds no other record
- *     ({@link WorkerIsolation#ALONE})
+ * @param isSuspect true if processing these records has failed often, so no other record should be delivered with them
+ * @param wantsIdleWorker true if the partition's next record may be crashing workers, and so waits for a worker that
+ *     holds no other record ({@link WorkerIsolation#ALONE})
  */
 public record QueueLeaseGrant(
         List<ByteBuffer> batches, List<QueueLeasedRange> ranges, boolean isSuspect, boolean wantsIdleWorker) {

@@ -1,18 +1,19 @@
 package io.lograft.broker.queue;
 
 /**
- * The offsets of one queue partition, and the number of its records in each state.
+ * The progress of a queue (share group) on one partition: its offsets, and the number of records in each delivery
+ * state.
  *
- * @param startOffset every record below is finished; -1 if the queue has not started on this partition
- * @param endOffset of the log, for the queue's isolation level
- * @param ready records that a worker could get, including those not scanned yet
+ * @param startOffset the offset below which every record is finished; -1 if the queue has not started on this partition
+ * @param endOffset the end of the log, as seen with the queue's isolation level
+ * @param ready records that a consumer could acquire, including those that the queue has not read from the log yet
  * @param waiting records that back off before a retry
- * @param delayed records that are not due yet
- * @param behind records that wait for an earlier one of their key
- * @param dying records whose dead letter is not written yet
- * @param dead records that were rejected or ran out of attempts, since the start or the last reset
+ * @param delayed records whose delivery time has not come yet
+ * @param behind records that wait for an earlier record with the same key
+ * @param dying failed records that are still to be written to the dead-letter topic
+ * @param dead records that were rejected or ran out of attempts, since the queue's start or last reset
  * @param expired records that retention deleted before they were finished, in the same period
- * @param oldestAgeMs of the oldest unfinished record that is due; 0 if there is none
+ * @param oldestAgeMs the age of the oldest unfinished record that is due; 0 if there is none
  * @param blockedReason why the whole partition is blocked, as a sentence for operators; empty if it is not
  * @param unreadableDelays records whose delivery time could not be parsed, since this leader loaded the queue
  */

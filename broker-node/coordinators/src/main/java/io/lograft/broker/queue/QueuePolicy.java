@@ -3,11 +3,11 @@ package io.lograft.broker.queue;
 import io.lograft.model.Backoff;
 
 /**
- * The settings of a queue that its partitions follow.
+ * The settings by which each partition of a queue (share group) delivers, retries and dead-letters its records.
  *
- * @param leasesMax how many records of a partition may be leased at a time
+ * @param leasesMax how many records of a partition the consumers may hold (lease) at a time
  * @param openMax how many unfinished records and keys a partition keeps in memory
- * @param deadLetterTopic empty if dead records are only counted
+ * @param deadLetterTopic the topic for records that have failed permanently; empty if such records are only counted
  */
 public record QueuePolicy(
         QueueScanSettings rules,

@@ -1,10 +1,11 @@
 package io.lograft.broker.queue;
 
 /**
- * A queue worker's acknowledgement for an inclusive range of offsets: accept, retry, reject, renew, or return untried.
+ * A queue worker's (share consumer's) acknowledgement for an inclusive range of offsets. It accepts, retries or rejects
+ * the records, renews the worker's lock on them, or gives them back without counting a delivery attempt.
  *
  * @param pauseMs the backoff before a retry; {@link #BY_POLICY} for the queue's configured backoff
- * @param reason goes into the dead letter if this acknowledgement makes the record dead; may be empty
+ * @param reason the text to attach to a record that this acknowledgement sends to the dead-letter topic; may be empty
  */
 public record QueueSettlement(long first, long last, Kind kind, long pauseMs, String reason) {
     public static final long BY_POLICY = -1;

@@ -4,9 +4,9 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 
 /**
- * The dead letters that a user has selected from one partition of the dead-letter topic for a redrive, which offers
- * them to the queue's workers again.
+ * The records that a user has selected from one partition of a queue's dead-letter topic, to be delivered to the
+ * queue's consumers again (a redrive).
  *
- * @param oldestOffset that partition no longer has dead letters of the queue before this offset
+ * @param oldestOffset the offset below which that partition no longer holds any of this queue's dead letters
  */
 public record SelectedDeadLetters(PartitionId from, List<ParsedDeadLetter> letters, long oldestOffset) {}

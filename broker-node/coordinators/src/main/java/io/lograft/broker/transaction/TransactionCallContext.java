@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The context of one call to the transaction coordinator. It supplies the time, applies changes to transactional ids,
- * and collects the resulting effects.
+ * Lets the transaction coordinator's logic read the time and change the state of transactional ids during one call. It
+ * collects the actions that must follow, such as appending state records, sending transaction markers and responding.
  */
 final class TransactionCallContext {
     private final TransactionalIdIndex ids;

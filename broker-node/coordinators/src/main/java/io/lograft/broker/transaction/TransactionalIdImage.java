@@ -24,10 +24,11 @@ import java.util.stream.Stream;
  * The persisted state of one transactional id in the transaction coordinator. Immutable.
  *
  * @param producer the only producer id and epoch that may write now
- * @param predecessor the previous id and epoch, whose holder may still obtain the current ones; empty if there were
- *     none, or if a new producer has fenced that holder
- * @param number the number of the newest transaction of the producer id, 0 before the first
- * @param ended the newest ended transaction, preceded by older ones that still have pending markers
+ * @param predecessor the previous producer id and epoch. A client that still uses this pair may obtain the current
+ *     pair. Empty if there is no previous pair, or if a new producer has fenced that client
+ * @param number the number of the producer id's newest transaction; 0 before the first
+ * @param ended ended transactions, oldest first. The newest is always kept, and an older one only while its commit or
+ *     abort markers are pending
  * @param updatedAtMs the wall-clock time of the last update
  */
 public record TransactionalIdImage(

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * The authenticated sender of a request, with methods to check its permissions and charge its quotas. Use the
- * {@code authorize} methods for resources that the request names explicitly. Unlike the {@code may} methods, they are
+ * {@link #authorize} methods for resources that the request names explicitly. Unlike the {@code may} methods, they are
  * audited.
  *
  * @param request the request type, for the audit log

@@ -1,20 +1,22 @@
 package io.lograft.broker.budget;
 
 /**
- * The pools of memory and streams that the clients of one broker share. {@link MemoryBudgetCategory} defines the sizes
- * of the memory pools.
+ * The limited pools of memory and streams that the clients of one broker share. {@link MemoryBudgetCategory} defines
+ * the sizes of the memory pools. Each parameter below says what counts against its pool.
  *
  * @param openCalls bytes of the state and the headers of gRPC calls
  * @param ordinaryRequests bytes of gRPC requests that have arrived in part, or that their service has not read yet
- * @param largeRequests bytes of such requests of several megabytes, kept apart so that they cannot crowd out ordinary
- *     ones
+ * @param largeRequests like {@code ordinaryRequests}, but for requests of several megabytes, which would otherwise
+ *     crowd out ordinary ones
  * @param responses bytes of gRPC responses that their clients have not read yet
  * @param metadataWatches open {@code WatchMetadata} streams
- * @param queuedRequests bytes of decoded requests that await their response, except those of produce streams
- * @param reading bytes of the batches that the simple API and the console have fetched or decompressed
+ * @param queuedRequests bytes of decoded requests that await their response, except requests on produce streams
+ * @param reading bytes of batches fetched or decompressed for the web console and for the simple API (the gRPC API for
+ *     clients without an SDK)
  * @param httpResponses bytes of metrics and console pages that their clients have not read yet
- * @param relayedResponses bytes that other brokers may send for relayed streams whose clients do not read
- * @param unverifiedBytesMax the total that connections of brokers without a certificate may hold
+ * @param relayedResponses response bytes that can pile up when this broker forwards a client's stream to another
+ *     broker, and the client stops reading
+ * @param unverifiedBytesMax the most bytes that all connections from brokers without a certificate may hold together
  */
 public record BrokerResourcePools(
         TenantFairSharePool openCalls,

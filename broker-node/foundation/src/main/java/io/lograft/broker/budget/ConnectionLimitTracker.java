@@ -15,17 +15,18 @@ import java.util.Set;
 /**
  * Tracks a broker's connections, and decides which to reject or close when a limit is reached.
  *
- * <p>Clients, brokers and health probes use the same port and look alike at first, so every connection starts in
- * {@link PendingConnections}. The client limits apply once a connection authenticates. Brokers are exempt, but those
- * without a certificate have a separate limit.
+ * <p>Clients, brokers and health probes use the same TCP port and look alike at first, so every connection starts in
+ * {@link PendingConnections}. Once a connection authenticates as a client, the client limits apply. Connections from
+ * other brokers do not count as clients. A separate limit covers connections that claim to come from a broker without
+ * showing a certificate.
  *
- * <p>If all slots are taken and one tenant (a user, or the IP address of an anonymous client) has more than half, that
- * tenant's newest connection is closed in favour of another tenant's. So a single user can use the whole limit, but
- * cannot lock others out.
+ * <p>If the client limit is reached and one tenant (a user, or the IP address of an anonymous client) has more than
+ * half of the connections, that tenant's newest connection is closed to admit another tenant. So a single user can use
+ * the whole limit, but cannot lock others out.
  *
- * <p>Pure, and not thread-safe.
+ * <p>Does no I/O. Not thread-safe.
  *
- * @param <C> a connection
+ * @param <C> the connection type
  */
 public final class ConnectionLimitTracker<C> {
     /**

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The settings for clients' connections, with Kafka's meanings.
+ * The broker's limits and timeouts for client connections. The settings have Kafka's meanings.
  *
- * @param clientsMax {@code max.connections}; {@link #UNLIMITED} leaves it to the heap and the limit on open files
+ * @param clientsMax {@code max.connections}; with {@link #UNLIMITED}, only the heap size and the limit on open files
+ *     restrict the number
  * @param perAddressMax {@code max.connections.per.ip}
  * @param overrides {@code max.connections.per.ip.overrides}, by IP address
- * @param perSecondMax {@code max.connection.creation.rate}, for the ports of Kafka's protocol together
+ * @param perSecondMax {@code max.connection.creation.rate}, summed over all Kafka listeners
  * @param idleMax {@code connections.max.idle.ms}; zero or less keeps idle connections open
  * @param failedAuthenticationDelay {@code connection.failed.authentication.delay.ms}
  */

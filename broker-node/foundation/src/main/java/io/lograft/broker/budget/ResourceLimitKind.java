@@ -6,7 +6,10 @@ import io.lograft.metadata.setting.ProducedRecordSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
-/** The resource limits for which a broker may reject or close a connection or a call. */
+/**
+ * Names the limits that protect a broker from overload, such as those on connections, open calls and request memory.
+ * When a limit is reached, the broker may reject or close a connection or a call.
+ */
 public enum ResourceLimitKind {
     CONNECTIONS(NetworkSettingTable.CONNECTIONS_MAX.key()),
     CONNECTIONS_OF_ADDRESS(NetworkSettingTable.CONNECTIONS_PER_IP.key()),

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A memory budget that tenants (users, or the addresses of anonymous clients) share. Each tenant is limited to a share,
- * as in a {@link TenantFairSharePool}, but requests wait instead of being rejected.
+ * Divides a memory budget of the broker among tenants (users, or the addresses of anonymous clients). Each tenant is
+ * limited to a share, as in a {@link TenantFairSharePool}, but a request for memory waits instead of being rejected.
  *
- * <p>Each tenant's requests are granted in order, and tenants are served round-robin. A tenant that waits because its
- * share is used up blocks no other tenant. A tenant that holds little waits only for free bytes, and keeps its turn
- * until there are enough, so small requests cannot starve a large one.
+ * <p>Each tenant's requests are granted in order, and tenants are served round-robin. A tenant whose share is used up
+ * is skipped, and so blocks no other. A tenant that holds at most a sixteenth of the budget is never skipped: the
+ * tenants behind it wait until enough bytes are free for its request. So small requests cannot starve a large one.
  *
  * <p>A request larger than a share is charged as exactly one share. So it can still be granted, and leaves room for
  * other tenants.

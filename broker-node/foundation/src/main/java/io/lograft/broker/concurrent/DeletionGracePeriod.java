@@ -1,11 +1,12 @@
 package io.lograft.broker.concurrent;
 
 /**
- * The waiting time before data is deleted permanently, which no clock jump can shorten. All brokers' clocks may jump
- * together, so the remaining time runs on this broker's monotonic clock. Immutable.
+ * The waiting time before data is deleted permanently. A jump of the wall clock must not shorten the wait, even if the
+ * clocks of all brokers jump together. So the remaining time must also pass on this broker's monotonic clock.
+ * Immutable.
  *
  * @param sinceWallMs the wall-clock time at which the period began
- * @param endMs its end, by the monotonic clock
+ * @param endMs the end of the period, by the monotonic clock
  */
 public record DeletionGracePeriod(long lengthMs, long sinceWallMs, long endMs) {
     /**

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * A network thread that also runs some of the broker's event loops. It alternates between socket I/O and a pass over
- * these loops, in which it runs each loop that has work and then flushes the output of all. Thread-safe.
+ * A network thread that also runs some of the broker's event loops. It repeats three steps: do socket I/O, run each
+ * event loop that has work, and flush the output of those loops together. Thread-safe.
  */
 final class EventLoopCarrierThread {
     /** After so long, a turn begins no further task, and a pass no further turn. */

@@ -10,9 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Schedules event loops on as few network threads as their load needs. Each extra thread costs a wake-up, a message to
- * each peer, and often an fsync. Under light load, a loop runs on the thread that read its message. Under heavier load,
- * the loops are spread over 2, 4, 8 or more threads. Thread-safe.
+ * Schedules a broker's event loops on as few network threads as the load needs. Fewer threads batch better: each extra
+ * thread needs its own wake-up, its own message to each peer, and often its own fsync. Under light load, a loop runs on
+ * whichever network thread has just received a message for it. Under heavier load, the loops are spread over 2, 4, 8 or
+ * more threads. Thread-safe.
  */
 final class EventLoopThreadBalancer implements AutoCloseable {
     static final long REVIEW_NS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -6,7 +6,8 @@ import java.util.function.Consumer;
 
 /**
  * Iterates over many items on an event loop, in time slices, because processing an item may block on the disk. Between
- * slices, the loop's other tasks and the sockets of its {@link EventLoopCarrierThread} are served. Owned by: that loop.
+ * slices, the loop's thread ({@link EventLoopCarrierThread}) runs other tasks and serves its sockets. Owned by: that
+ * event loop.
  */
 public final class TimeSlicedIteration<T> {
     private final EventLoop loop;

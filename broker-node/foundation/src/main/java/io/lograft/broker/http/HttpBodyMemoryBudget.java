@@ -3,11 +3,11 @@ package io.lograft.broker.http;
 import io.lograft.broker.budget.TenantFairSharePool;
 
 /**
- * Limits the size and total memory of the request bodies at one HTTP port. The senders are not authenticated yet, so
- * the memory is divided among their IP addresses.
+ * Limits the size and total memory of the request bodies at one HTTP port. A body is read before its sender is
+ * authenticated, so the memory is divided among IP addresses instead of users.
  *
- * @param largeBytes the pool for bodies larger than {@link #SMALL_BYTES_MAX}. Their bytes are charged as they arrive,
- *     and released when the handler has returned
+ * @param largeBytes the memory pool for bodies larger than {@link #SMALL_BYTES_MAX}. A body's bytes are charged as they
+ *     arrive, and released when the request handler has returned
  */
 record HttpBodyMemoryBudget(int bytesMax, TenantFairSharePool largeBytes) {
     static final int SMALL_BYTES_MAX = 64 << 10;

@@ -4,7 +4,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.TimeUnit;
 
-/** Closes connections at the socket level, because gRPC would wait forever for their streams to end. Thread-safe. */
+/**
+ * Closes a broker's connections at the socket level, because gRPC's own close would wait forever for a connection's
+ * open streams to end. Thread-safe.
+ */
 final class ConnectionCloser {
     /** The time that calls in flight get to finish, while brokers also reconnect to each other. */
     private static final long GRACE_MS = 5_000;

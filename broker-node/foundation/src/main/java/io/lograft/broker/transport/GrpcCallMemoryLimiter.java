@@ -28,12 +28,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory that open gRPC calls hold for each tenant (a user, or an anonymous client's IP address): pending
- * requests, unread responses and metadata subscriptions. A tenant whose unread responses exceed its share of memory
- * gets no more records until it reads them. If responses without records take the tenant far beyond its share, its new
+ * Limits the broker memory that open gRPC calls hold for each tenant (a user, or an anonymous client's IP address):
+ * pending requests, unread responses and metadata subscriptions.
+ *
+ * <p>Once a tenant's unread responses exceed its share of memory, the broker sends that tenant no more records until it
+ * catches up. Responses without records are still sent. If they take the tenant well beyond its share, the tenant's new
  * calls are rejected.
  *
- * <p>This class wraps the authentication interceptor, whose call listener accepts events from any thread. Thread-safe.
+ * <p>This interceptor resumes a paused call from a timer. That is safe because it wraps the authentication interceptor,
+ * whose call listener accepts events from any thread. Thread-safe.
  */
 public final class GrpcCallMemoryLimiter extends ServerTransportFilter implements ServerInterceptor {
     private static final Set<String> RECORD_READING_METHODS =

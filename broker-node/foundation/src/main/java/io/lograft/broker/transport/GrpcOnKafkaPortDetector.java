@@ -15,14 +15,16 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Detects gRPC clients that connect to a Kafka port, and proxies them to the gRPC port. Users give one address to all
- * their tools, and behind a port mapping it may be the only reachable one. A connection that does not start like HTTP/2
- * is left alone.
+ * Detects gRPC clients that connect to a Kafka port, and proxies them to the gRPC port. Users give the Kafka address to
+ * all their tools, and behind a port mapping no other address may be reachable. A connection that does not start like
+ * HTTP/2 is left alone.
  *
- * <p>The check is repeated right after SASL authentication, and the client then keeps that user at the gRPC port. The
- * Kafka-compatible commands need this, because they call gRPC with the settings of a Kafka client.
+ * <p>A client may also authenticate with Kafka's SASL first, and switch to gRPC right afterwards. Its gRPC calls then
+ * run as the authenticated user. Lograft's versions of Kafka's command-line tools need this, because they call gRPC
+ * with the settings of a Kafka client.
  *
- * <p>Sits in the pipeline of one connection, before the protocol's handlers. Owned by: the connection's network loop.
+ * <p>Sits in the Netty pipeline of one connection, before the Kafka protocol's handlers. Owned by: the connection's
+ * network loop.
  */
 public final class GrpcOnKafkaPortDetector extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<GrpcOnKafkaPortDetector> FIRST = AttributeKey.valueOf("detour");

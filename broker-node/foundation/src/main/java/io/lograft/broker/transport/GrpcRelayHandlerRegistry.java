@@ -29,14 +29,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Relays gRPC calls to other brokers, for clients that cannot reach every broker's address.
+ * Provides the gRPC handlers that relay calls to other brokers, for clients that cannot reach every broker's address.
  *
  * <p>A call of {@code relay.<broker id>.<service>/<method>} is forwarded to that broker's {@code <service>/<method>},
- * message by message and without decoding. Only client services are relayed, and a relayed call is never relayed again.
- * Flow control holds end to end: a message is requested only after the previous one has been forwarded.
+ * message by message and without decoding. A method name of any other form gets no handler from this registry. Only the
+ * services meant for clients are relayed, and a relayed call is never relayed again. Flow control holds end to end: a
+ * message is requested only after the previous one has been forwarded.
  *
- * <p>Other methods are unknown here. Each method's descriptor is created once for all target brokers, because
- * interceptors keep state for each descriptor.
+ * <p>All target brokers share one {@code MethodDescriptor} for each method, because interceptors keep state for each
+ * descriptor.
  */
 public final class GrpcRelayHandlerRegistry extends HandlerRegistry {
     /** The prefix of relayed method names. */

@@ -3,8 +3,9 @@ package io.lograft.broker.transport;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Tracks the requests of one gRPC call through its HTTP/2 DATA frames, to measure their memory and how long the client
- * has kept the broker waiting. A request is a flag byte, a four-byte size, and that many bytes. Pure.
+ * Tracks how much of one gRPC call's requests has arrived at the broker, by parsing the call's HTTP/2 DATA frames. It
+ * measures the memory that the requests hold, and how long the broker has been waiting for an incomplete request. On
+ * the wire, a request is a flag byte, a four-byte size, and that many bytes. Does no I/O.
  */
 final class GrpcRequestReadProgress {
     /** Larger requests have a pool of their own. */

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Limits the memory by which HTTP/2 flow-control windows may grow, for streams that the broker may leave unread.
- * Thread-safe.
+ * Limits the total growth of a broker's HTTP/2 flow-control windows. A larger window lets the peer send more data,
+ * which occupies memory while the broker is not reading that stream. Thread-safe.
  */
 final class Http2WindowMemoryBudget {
     private static final Tenant RELAYS = new Tenant("relayed streams");

@@ -19,12 +19,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * One gRPC call that carries several requests to a partition leader or coordinator. A request stops waiting as soon as
- * that broker is no longer its leader or coordinator, so a hung broker cannot delay it further. Requests without a
- * response fail with UNAVAILABLE. Timeouts use the event loop's clock, which may be simulated. Thread-safe.
+ * One gRPC call that carries several requests to another broker, which is their partition leader or coordinator. If the
+ * metadata moves that role away from the broker, the affected requests stop waiting, so a hung broker cannot delay them
+ * further. Requests that get no response fail with UNAVAILABLE. Timeouts use the event loop's clock, which may be
+ * simulated. Thread-safe.
  *
  * @param requests the requests, all initially routed to {@code broker}
- * @param refusal turns a failure into a result
+ * @param refusal turns a failure into a request's result
  */
 public record LeaderAwarePeerCall<A>(
         EventLoop loop, BrokerId broker, List<PendingRequest<A>> requests, Function<Failure, A> refusal) {

@@ -13,9 +13,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Forwards the messages of one gRPC call between a client and another broker. The next message is requested only when
- * the other side is writable. The callbacks of the two sides run on different network threads, but each sends only on
- * the opposite call, so no call has two sending threads.
+ * Relays one gRPC call through this broker, by forwarding messages between the client's incoming call and an outgoing
+ * call to another broker. The next message is read from one call only when the other call is writable.
+ *
+ * <p>The callbacks of the two calls run on different network threads. Each call's callbacks send only on the other
+ * call, so no call has two sending threads.
  */
 final class RelayedCall {
     private final ServerCall<byte[], byte[]> client;

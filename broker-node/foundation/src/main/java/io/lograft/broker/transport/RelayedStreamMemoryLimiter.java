@@ -11,10 +11,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Reserves memory for one gRPC stream that this broker relays between a client and another broker, while the client
- * does not read. The other broker keeps sending until the HTTP/2 window is full. gRPC does not report how much has
- * arrived, so the whole initial window is reserved. {@link Http2WindowMemoryBudget} covers any growth of the window.
- * Thread-safe.
+ * Reserves memory for the unread responses of one gRPC stream that this broker relays from another broker to a client.
+ * When the client stops reading, the other broker keeps sending until the stream's HTTP/2 window is full. gRPC does not
+ * report how much has arrived, so the whole initial window is reserved. {@link Http2WindowMemoryBudget} covers any
+ * growth of the window. Thread-safe.
  */
 final class RelayedStreamMemoryLimiter {
     /** Every large message makes its stream wait for a moment, also if the client reads at once. */

@@ -3,7 +3,8 @@ package io.lograft.broker.usage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The counters of one client on one connection. Counted on any thread, and sampled by the {@link ClientUsageTracker}.
+ * Counts the requests, bytes and throttle time of one client on one connection to this broker. Any thread may update
+ * the counters, and the {@link ClientUsageTracker} samples them.
  */
 public final class ClientMeter {
     /** A meter that is never reported, for brokers and for requests that are counted elsewhere. */

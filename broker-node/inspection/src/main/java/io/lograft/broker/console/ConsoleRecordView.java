@@ -14,8 +14,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A record as the console shows it: text where its bytes are UTF-8, else hexadecimal digits, and cut where it is long.
- * Blocks while the decoder fetches a schema.
+ * A record prepared for display in the web console. Its key, value and headers are shown as text if they are valid
+ * UTF-8, and otherwise in hexadecimal. Long ones are truncated. A key or value that has a schema is also decoded to
+ * JSON, so {@link #of} may block while the schema is fetched.
  */
 record ConsoleRecordView(
         int partition,

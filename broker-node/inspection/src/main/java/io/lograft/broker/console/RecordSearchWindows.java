@@ -8,12 +8,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides which offsets one step of the web console's record search reads, which hits it keeps, and where the next step
- * continues. The search position lies just before an offset, so steps in one direction neither skip nor repeat a
- * record. Each partition gets an equal share of the requested number of hits. Pure; not thread-safe.
+ * Plans one step of the web console's record search, which pages through a topic towards older or newer records. It
+ * decides which offset range (window) to read in each partition, which matching records to keep, and where the next
+ * step continues. Each partition gets an equal share of the requested number of matches. A partition's search position
+ * lies between two offsets, so steps in one direction neither skip nor repeat a record.
  *
- * <p>A log can only be read forwards. So a step towards older records reads an offset range (a window) that ends at the
- * search position, and keeps the last hits in it. Such a window is discarded unless it is read to its end.
+ * <p>A log can only be read forwards. So a step towards older records reads a window that ends at the search position,
+ * and keeps the last matches in that window. These are known only at the window's end, so a partly read window is
+ * discarded.
+ *
+ * <p>Does no I/O. Not thread-safe.
  */
 final class RecordSearchWindows<T> {
     private static final int GROWTH_MAX = 16;

@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Verifies one partition's log across its segments, for {@code log dump --verify}. Offsets must be contiguous, or
- * increasing if the log is compacted. Leader epochs must never fall, and must match the epoch checkpoint. Producers
- * must match the snapshots.
+ * increasing if the log is compacted. Leader epochs must never decrease, and must match the leader epoch checkpoint.
+ * The batches' producer ids, epochs and sequences must match the producer snapshot files.
  */
 final class LogConsistencyVerifier {
     /** Entries of snapshots that are compared with the log; of more the structure is checked only. */

@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Dumps and verifies a voter's metadata directory: the Raft log through Ratis' reader, and the store and its
- * checkpoints through RocksDB's read-only mode. Offset ranges mean Raft indexes here. The voter may be writing
- * concurrently.
+ * Prints and verifies the metadata directory of a quorum voter, for {@code log dump}. It reads the Raft log with the
+ * reader of Ratis (the Raft library), and opens the RocksDB metadata store and its checkpoints read-only. The command's
+ * offset range selects Raft log indexes. The voter may be writing to the directory at the same time.
  */
 final class MetadataDump {
     private static final int ATTEMPTS = 3;

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Prints or verifies segment files for {@code log dump}. Bad bytes at the end of the active segment are read again
- * before they are reported, since a broker may be writing them. Such bytes count as an incomplete last write and not as
- * damage, unless they had been flushed or valid batches follow. An instance serves one partition's log.
+ * Prints or verifies the segment files of one partition, for the {@code log dump} command.
+ *
+ * <p>Invalid bytes at the end of the active segment are read again, since a broker may still be writing them. If they
+ * stay invalid, they are reported as damage when they had been flushed or when valid batches follow. Otherwise they are
+ * reported as an incomplete last write.
  */
 final class SegmentDump {
     private static final int ATTEMPTS = 3;

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds diagnoses for operators about open transactions that block read_committed consumers, with advice. Each
- * {@code known} parameter is the coordinator's view of the transaction. That parameter is empty if the coordinator does
- * not know the transaction, does not respond, or hides the transaction from the user. Pure.
+ * Builds diagnoses and advice for operators about open transactions that block read_committed consumers. Does no I/O.
+ *
+ * <p>The advice depends on the coordinator's description of the transaction, which the methods take as {@code known}.
+ * That parameter is empty if the coordinator does not know the transaction, does not respond, or hides the transaction
+ * from the user.
  */
 record TransactionFindings(Instant now) {
     /** Busy partitions always have an open transaction. One that is younger than this is no problem. */

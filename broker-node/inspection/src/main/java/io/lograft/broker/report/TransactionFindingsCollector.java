@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Queries leaders and coordinators for the open transactions that {@link TransactionFindings} reports. The cluster may
- * be unhealthy, so a failed query becomes a finding and does not end the command. Used once.
+ * Finds the open transactions that block the consumers of a partition or group, by querying leaders and coordinators.
+ * {@link TransactionFindings} words the results as findings: diagnoses shown to operators. The cluster may be
+ * unhealthy, so a failed query becomes another finding instead of an exception. Each instance is used once.
  */
 final class TransactionFindingsCollector {
     private final Admin admin;

@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stores the damaged logs that one log directory has set aside, as {@code orders-3.TOPICID-damaged}. No replica runs on
- * them. They are kept for an operator, in case the other replicas, from which the partition should be copied again,
- * never return.
+ * Keeps the damaged partition logs of one log directory, under names such as {@code orders-3.TOPICID-damaged}. These
+ * logs are no longer in use: the partition is normally copied again from another replica. They are kept for an
+ * operator, in case the other replicas never return.
  */
 public final class DamagedLogStore {
     public static final String SUFFIX = "-damaged";

@@ -15,7 +15,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes batches at the end of a log. {@link PartitionLog} states the contracts. Owned by the partition loop. */
+/**
+ * Appends record batches to a partition's log, on the leader or on a follower, and rolls the active segment when
+ * needed. The guarantees of each append are documented in {@link PartitionLog}. Owned by the partition loop.
+ */
 final class LogAppender {
 
     private final TopicPartition name;

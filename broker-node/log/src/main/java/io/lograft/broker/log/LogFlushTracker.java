@@ -19,19 +19,21 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Tracks which files of a partition still need an fsync. Owned by the partition loop.
+ * Tracks which files of a partition's log still need an fsync, and writes the log's producer state snapshots. Owned by
+ * the partition loop.
  *
- * <p>A producer snapshot is written only once all records below its offset are durable. So a valid snapshot at the
- * offset where a segment begins proves, after a power cut, that the segment before it had been flushed: bad bytes there
- * are damage and not an interrupted write.
+ * <p>A snapshot is written only once all records below its offset are durable. So after a power cut, a valid snapshot
+ * at a segment boundary proves that the preceding segment had been flushed. Bad bytes in that segment are then
+ * corruption, and not an interrupted write.
  *
- * <p>Snapshots within a segment, every few megabytes, prove nothing and are not fsynced. They only limit how much has
- * to be read after the process was killed. The newest such snapshot at or below the recorded recovery point is kept, as
- * are all later ones.
+ * <p>Snapshots are also taken within a segment, every few megabytes. These are not fsynced and prove nothing. They only
+ * limit how much of the log must be read after the process was killed. The newest one at or below the checkpointed
+ * recovery point is kept, as are all later ones.
  *
- * <p>The log directory's write-ahead journal may accept batches of a new leader epoch before the epoch is in the leader
- * epoch checkpoint file. This is safe because the recovery point does not advance into the epoch until the file is
- * written, and recovery rebuilds the epochs above that point from the batches.
+ * <p>Batches can also become durable in the write-ahead journal that all partitions of a log directory share. That may
+ * happen before their leader epoch is in the leader epoch checkpoint file. The epoch cannot be lost: the recovery point
+ * stays behind these batches until the file is written, and recovery rebuilds the epochs above the recovery point from
+ * the batches.
  */
 final class LogFlushTracker {
 

@@ -19,15 +19,20 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Opens a partition's files, and rebuilds whatever does not match its {@code .log} files. Fully flushed segments are
- * not read; their state comes from the snapshot file written at their end offset. After an unclean shutdown, recovery
- * verifies all batches from the last snapshot below the recovery point, truncates a torn tail (an incomplete last
- * write), and fsyncs the rest. Runs once per log, on any thread.
+ * Opens a partition's log, and rebuilds any indexes and state that do not match its {@code .log} files. Fully flushed
+ * segments are not read; their state comes from the producer snapshot written at their end offset. After an unclean
+ * shutdown, recovery verifies all batches from the last snapshot below the recovery point, truncates an incomplete last
+ * write, and fsyncs the rest. Runs once per log, on any thread.
  *
- * <p>A torn tail cannot begin below the recovery point, the known high watermark or the end of what the write-ahead
- * journal holds. Nor can it be in a closed segment that was flushed, which a producer snapshot at the next segment's
- * start proves (see {@link LogFlushTracker}). Damage in any of these places makes the replica count as lost, so it must
- * be copied again from the leader.
+ * <p>Damage to data that was already flushed or committed is corruption, not an incomplete write. The replica then
+ * counts as lost, and must be copied again from the leader. This applies to:
+ *
+ * <ul>
+ *   <li>offsets below the recovery point or the known high watermark;
+ *   <li>offsets up to this log's last batch in the log directory's write-ahead journal;
+ *   <li>a closed segment with a producer snapshot at its end, because that snapshot proves a flush (see
+ *       {@link LogFlushTracker}).
+ * </ul>
  */
 final class LogRecovery {
 

@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Tracks a log's start offset, and the start offset that is already recorded on disk. After a truncation, the log
- * directory's checkpoint files are out of date. Until they are rewritten, their offsets for this log count only up to
- * the truncation offset. Owned by the partition loop.
+ * Tracks a partition's log start offset, both the current value and the value that is durable on disk, and removes the
+ * segments below it.
+ *
+ * <p>A truncation makes this log's offsets in the log directory's checkpoint files out of date. So this class stores
+ * the truncation offset in a file, which caps the checkpointed offsets until the next checkpoint is written. Owned by
+ * the partition loop.
  */
 final class LogStartOffsetTracker {
     private final PartitionFiles files;

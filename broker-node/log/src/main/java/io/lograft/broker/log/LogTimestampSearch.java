@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds records by timestamp in one view of a log, between its start and a given end. Used for one search, on one
- * thread.
+ * Finds records by timestamp in a partition's log, between the log start and a given end offset. Each instance runs one
+ * search over one {@code LogView}, on one thread.
  *
- * <p>The time index only suggests where to begin. Every batch from there on is verified, and entries that contradict
- * each other or the batches are ignored. So a damaged entry causes a segment scan or an error, but never a wrong
- * result.
+ * <p>The time index only suggests where to begin scanning. Every scanned batch is verified, and index entries that
+ * contradict each other or the batches are ignored. So a damaged index entry causes a scan of the whole segment or an
+ * error, but never a wrong result.
  */
 final class LogTimestampSearch {
     private final LogView view;

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable snapshot of a log, for threads other than the partition's loop. Each change publishes a new one.
+ * An immutable snapshot of a partition's log, for readers outside the partition's event loop. Each change of the log
+ * publishes a new snapshot.
  *
- * @param truncations incremented before each truncation changes the files; a read is invalid if it changes meanwhile
- * @param sealed all segments but the last
- * @param remote the range in remote storage that precedes the log
+ * @param truncations a counter that rises before each truncation changes the files; a read is invalid if the counter
+ *     rises during the read
+ * @param sealed the segments that are no longer written to: all but the last
+ * @param remote the offset range in remote storage that precedes the local log
  */
 record LogView(
         long truncations,

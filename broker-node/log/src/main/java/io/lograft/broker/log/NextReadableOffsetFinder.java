@@ -3,8 +3,8 @@ package io.lograft.broker.log;
 import java.io.IOException;
 
 /**
- * Finds the first readable offset after damage in a log. Operators skip or delete all records before that offset, so
- * the search errs on the low side: it never passes a readable batch. Stateless.
+ * Finds the first readable offset after a damaged part of a log. An operator who skips or deletes the damage gives up
+ * the records before that offset. So the result may be too low, but is never past a readable batch. Stateless.
  */
 final class NextReadableOffsetFinder {
     private static final int STEPS_MAX = 1_000;

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One round of fsyncs for one partition. {@link PartitionLog#beginFlush} creates it on the partition's loop, and a
- * flush thread runs it. It is then passed to {@link PartitionLog#completeFlush} on the loop, whether it failed or not.
- * Each partition has at most one round in flight, independent of other partitions.
+ * One round of fsyncs for one partition's files. {@link PartitionLog#beginFlush} creates the round on the partition's
+ * event loop, and a flush thread runs it. Whether it failed or not, the round is then passed to
+ * {@link PartitionLog#completeFlush} on the event loop. Each partition has at most one round in flight, independent of
+ * other partitions.
  *
- * <p>A round that has a {@link #journalWrite} need not be run once that write is durable in the log directory's
- * journal, the file through which its partitions share one fsync.
+ * <p>Some rounds offer an alternative, {@link #journalWrite}: writing their batches to the log directory's write-ahead
+ * journal, where one fsync covers many partitions. Once that write is durable, the round need not be run.
  */
 public final class PartitionFlushRound {
 

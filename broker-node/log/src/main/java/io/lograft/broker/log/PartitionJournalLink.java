@@ -10,12 +10,15 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Connects one partition's log to the write-ahead journal of its log directory. Only appends to the active segment are
- * journaled. Their journal entries are valid while the segment has a marker file ({@link JournaledSegmentMark}), which
- * only the active segment may get. The marker file is deleted before any other change to the segment:
+ * Connects one partition's log to the write-ahead journal, the file through which all partitions of a log directory
+ * share one fsync. Only appends to the active segment are journaled.
+ *
+ * <p>A segment's journal entries are valid only while the segment has a marker file ({@link JournaledSegmentMark}).
+ * That file is created only for the active segment, and must be deleted before the segment changes in any way other
+ * than an append:
  *
  * <ul>
- *   <li>Truncating the log, restarting it empty and closing it cleanly call {@link #detach} first.
+ *   <li>The log calls {@link #detach} before it is truncated, emptied or cleanly closed.
  *   <li>Retention and compaction wait for the flush that fsyncs the closed segment and deletes its marker file.
  * </ul>
  *

@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Lists and reads a partition's producer snapshots during recovery, including the segment summary at the end of each.
+ * Lists, reads and deletes a partition's producer snapshot files during log recovery. Each file ends with a summary of
+ * a log segment, which lets the broker open that segment without scanning it. This class reads those summaries too.
  */
 final class ProducerSnapshotFiles {
     private final PartitionFiles files;

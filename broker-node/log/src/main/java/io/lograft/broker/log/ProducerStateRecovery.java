@@ -14,9 +14,9 @@ import java.util.Optional;
  * Rebuilds the producer states and each segment's aborted transactions when a log is opened. An instance is used only
  * once.
  *
- * <p>Aborted transactions are taken from a segment's {@code .txnindex} file only as far as a producer snapshot confirms
- * them: the snapshot ends with a segment summary that holds their count, which may be zero, and their checksum.
- * Everything else is read from the log again.
+ * <p>A producer snapshot records the count (possibly zero) and the checksum of a segment's aborted transactions. The
+ * segment's {@code .txnindex} file is trusted only as far as these two values confirm it. The remaining aborted
+ * transactions are found by rereading the log.
  */
 final class ProducerStateRecovery {
     private final PartitionFiles files;

@@ -12,10 +12,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Collects the consumer groups that could skip records after a mirror's failover to this cluster. A group is at risk if
- * none of its offsets for a partition was copied here, so that its consumers may start at the log end. A group that
- * writes results to other topics is also at risk if its offset is past input whose results were not copied. Pure; not
- * thread-safe.
+ * Collects the consumer groups that could skip records after a failover from a mirror's source cluster to this cluster.
+ *
+ * <p>A group is at risk in two cases. First, the mirror has copied no committed offset for one of the group's
+ * partitions, so the consumers may start at the log end. Second, the group writes its results to other topics, and its
+ * offset is past records whose results the mirror has not copied. Does no I/O. Not thread-safe.
  */
 public final class FailoverGroupsAtRisk {
     /** The list must fit into one entry of the metadata log. */

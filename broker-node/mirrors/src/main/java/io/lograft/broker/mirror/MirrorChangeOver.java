@@ -27,15 +27,18 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * The state machine that makes mirrored topics writable, by a planned promotion or by a failover. A promotion passes
- * through every {@link Phase} in order, except SKIP_IDS. A failover has only the phases that do not need the source
- * cluster: STOP, SETTLE, SKIP_IDS, COMPLETE and SPREAD.
+ * The state machine that makes a mirror's topics (read-only copies from a source cluster) writable. This change-over is
+ * either a planned promotion, which first catches up with the source, or a failover, which does not contact the source.
+ *
+ * <p>A failover runs only these {@link Phase}s: stop copying (STOP), wait until all leaders have stopped (SETTLE), skip
+ * the schema ids that the source may have assigned (SKIP_IDS), make the topics writable (COMPLETE), and wait until the
+ * leaders know it (SPREAD). A promotion runs every phase of the enum in order, except SKIP_IDS.
  *
  * <p>Each change is persisted before it is made, and COMPLETE is one entry of the metadata log. So if the broker dies,
  * either all topics are writable, or the metadata holds all that {@link MirrorChangeOverUndo} needs to roll the attempt
  * back. A phase that is blocked or fails is retried until the deadline, and then the attempt is rolled back too.
  *
- * <p>Pure. Owned by: the caller that executes its steps.
+ * <p>Does no I/O. Owned by: the caller that executes its steps.
  */
 public final class MirrorChangeOver implements MirrorChangeOverCore {
     static final long POLL_MS = 200;

@@ -15,11 +15,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Builds the metadata commands that persist the steps of one attempt at a mirror's promotion or failover
- * ({@link MirrorChangeOver}). Pure.
+ * Builds the cluster metadata changes that record each step of one attempt to promote or fail over a mirror
+ * ({@link MirrorChangeOver}). Does no I/O.
  *
- * @param isStored whether the metadata stores the attempt itself, which needs metadata version 6. Otherwise only each
- *     topic's mirroring state is changed, with one command per topic
+ * @param isStored true if the metadata can store the attempt's id and current step, which needs metadata version 6. If
+ *     false, only each topic's mirroring state is changed, with one command per topic
  */
 record MirrorChangeOverCommandBuilder(String mirror, long id, int broker, boolean isStored) {
 

@@ -19,10 +19,11 @@ import java.util.TreeSet;
 
 /**
  * Rolls back an attempt to switch from a source cluster to its mirror (a promotion or failover), after the attempt has
- * failed or its broker has died. Mirroring resumes, and the source's topics become writable again.
+ * failed or its broker has died. Mirroring resumes, and the source topics that the attempt made read-only become
+ * writable again.
  *
- * <p>STORING records the step UNDOING in the metadata, THAWING makes the source's topics writable, CHECKING reads
- * whether they are, and CLEARING ends the attempt.
+ * <p>There are four phases. STORING marks the attempt as UNDOING in the metadata. THAWING makes the source's topics
+ * writable. CHECKING reads whether those topics are writable. CLEARING ends the attempt.
  *
  * <pre>
  * STORING   → THAWING   UNDOING is stored, so the attempt cannot complete, and no other attempt has taken over
@@ -32,10 +33,11 @@ import java.util.TreeSet;
  * any       → CLEARING  no topic is read-only at the source any more
  * </pre>
  *
- * <p>The source is changed only right after a successful write to the metadata. Otherwise a broker that is cut off from
- * the quorum could make the source writable after another broker has completed a promotion.
+ * <p>The source is changed only right after a successful write to the metadata, which proves that this broker still
+ * reaches the quorum. Otherwise a broker that is cut off could make the source writable after another broker has
+ * completed a promotion.
  *
- * <p>Pure. Owned by: the run that carries out its effects.
+ * <p>Does no I/O. Owned by: the caller that executes its steps.
  */
 public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     static final long RETRY_MS = 5_000;

@@ -10,9 +10,9 @@ import java.util.Set;
 
 /**
  * Chooses the size of the fetch requests with which a mirror copies records from another cluster. One fetch is in
- * flight to each source broker. Its size (the window) doubles while that broker returns full responses quickly, and
- * shrinks on a slow or idle link. In-flight fetches and uncommitted records together stay within the mirror's memory
- * limit. Pure; not thread-safe.
+ * flight to each source broker. The fetch size (the window) doubles while that broker returns full responses quickly,
+ * and shrinks on a slow or idle link. The fetches in flight, plus the fetched records that are not yet committed
+ * locally, stay within the mirror's memory limit. Does no I/O; not thread-safe.
  */
 public final class MirrorFetchSizer {
     private static final int FIRST_BYTES = 1 << 20;

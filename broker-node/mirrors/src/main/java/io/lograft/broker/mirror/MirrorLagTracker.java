@@ -4,8 +4,9 @@ import io.lograft.record.RecordBatch;
 import java.util.List;
 
 /**
- * Tracks how far a mirrored partition is behind its source. The lag is the time since the copy was last caught up. So
- * it also grows while the source is unreachable, and needs neither the source's clock nor the producers'. Pure.
+ * Tracks how far a mirrored partition is behind the partition that it copies from another cluster (the source). The lag
+ * is the time since the copy was last caught up. Measured this way, the lag also grows while the source is unreachable,
+ * and does not depend on the clocks of the source or of the producers. Does no I/O.
  */
 public final class MirrorLagTracker {
     private static final long NONE = -1;

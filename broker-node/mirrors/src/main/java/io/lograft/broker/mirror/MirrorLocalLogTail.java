@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * The committed tail of a mirrored partition's local log. It is compared with the source before anything is appended,
- * because equal offsets do not prove equal records.
+ * The committed tail of a mirrored partition's local log. Before the mirror appends anything, it compares this tail
+ * with the source cluster's records, because equal offsets do not prove equal records.
  *
- * @param batches the last batch with records, if it lies near the end. No record follows it
+ * @param batches the log's last batch that has data records; empty if a limited search backwards from the end found
+ *     none
  */
 public record MirrorLocalLogTail(long fromOffset, long endOffset, List<RecordBatch> batches) {
     /** Many transactions in a row may be aborted, and the search must end. */

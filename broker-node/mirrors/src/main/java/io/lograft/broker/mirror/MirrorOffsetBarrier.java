@@ -12,14 +12,15 @@ import java.util.stream.Collectors;
 
 /**
  * Delays copying a consumer group's offsets from a mirror's source cluster until all records written before those
- * commits are mirrored too.
+ * offsets were committed are mirrored too. Otherwise, after a failover, a group that writes its results to other topics
+ * could skip input whose results were never mirrored.
  *
- * <p>A group that writes to other topics commits an offset only after its output is acknowledged. That output therefore
- * lies below the source's high watermarks if these are read after the commit. Once every partition is copied that far,
- * a failover cannot make the group skip input whose output is missing. The source does not reveal which group writes
- * where, so all groups wait for all partitions. A lagging partition makes the offsets older, but never wrong.
+ * <p>Such a group commits an offset only after its results are acknowledged. The mirror reads the source's high
+ * watermarks after the offsets, so the results lie below those watermarks. The offsets are released once every
+ * partition is copied that far. The source does not reveal which group writes where, so all groups wait for all
+ * partitions. A lagging partition makes the copied offsets older, but never wrong.
  *
- * <p>Pure; not thread-safe.
+ * <p>Does no I/O, and is not thread-safe.
  */
 public final class MirrorOffsetBarrier {
 

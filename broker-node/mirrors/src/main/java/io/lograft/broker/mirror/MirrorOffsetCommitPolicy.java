@@ -8,16 +8,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which of the source cluster's group offsets a mirror commits in this cluster.
+ * Decides which consumer group offsets a mirror copies from its source cluster and commits in this cluster.
  *
  * <ul>
- *   <li>An offset is never beyond the copied records, or its consumer would reset after a failover.
- *   <li>A group whose consumers have moved to this cluster does not fall back to its last offset at the source, even
- *       while it has no members.
+ *   <li>An offset is capped at the end of the records copied so far. Otherwise a consumer that fails over to this
+ *       cluster would be out of range, and reset its position.
+ *   <li>Once a group's consumers have moved to this cluster, the group's old offsets at the source do not overwrite its
+ *       progress here, even while the group has no members.
  * </ul>
  *
- * <p>The policy tracks the source offsets that it has already handled. Where it has no such history, it only moves
- * offsets forward. Pure; not thread-safe.
+ * <p>To recognize such progress, the policy keeps the last source offset that it handled for each group and partition.
+ * Until it has one, it only moves the local offset forward. Does no I/O. Not thread-safe.
  */
 public final class MirrorOffsetCommitPolicy {
     /** An offset that does not change is committed again after this time, or it would expire here. */

@@ -8,20 +8,20 @@ import java.util.Optional;
 
 /**
  * The state machine that mirrors one partition from the source cluster, for as long as this broker leads the local
- * copy. It fetches from the source, starting at the local log end offset. After any error it rereads the last local
- * records (the tail), and compares them with the source's before it appends.
+ * copy. Copying continues at the local log end offset. After any error, the last local records (the tail) are reread
+ * and compared with the source's before anything is appended.
  *
  * <pre>
  * STOPPED  → OPENING   the metadata enables mirroring
  * OPENING  → CHECKING  the local tail was read
- * CHECKING → COPYING   the source has the same records there
- * any      → OPENING   an error on either side
+ * CHECKING → COPYING   the source has the same records as the tail
+ * any      → OPENING   an error occurs in either cluster
  * any      → FAILED    the source has lost records that were copied, was replaced, or has a batch that cannot be copied,
  *                      or it may have removed tombstones that were not copied
  * any      → STOPPED   the metadata disables mirroring
  * </pre>
  *
- * <p>Pure. Owned by: the mirror's fetcher.
+ * <p>Does no I/O. Owned by: the mirror's fetcher, which performs the fetches and appends.
  */
 public final class MirrorPartitionCore {
     static final long RETRY_MS = 500;

@@ -21,9 +21,9 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Prepares the batches of a mirror's fetch response for appending. It keeps those that a {@code read_committed}
- * consumer sees, validates them, converts them to format version 2, and strips their producer ids. Pure, but it
- * modifies the response's bytes.
+ * Prepares the batches that a mirror has fetched from its source cluster for appending to the local log. It keeps only
+ * the batches that a {@code read_committed} consumer would see, validates them, converts them to format version 2, and
+ * strips their producer ids. It modifies the fetched bytes in place. Does no I/O.
  */
 public final class MirrorSourceBatchFilter {
     /** An empty batch stands for 2^31 offsets, so a longer gap would take megabytes. No real log has one. */

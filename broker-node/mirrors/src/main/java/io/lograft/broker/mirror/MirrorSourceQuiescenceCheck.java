@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Checks that writes to a mirror's source topics have stopped, and that all their records have been copied. It runs
- * during a promotion, the planned switch from the source cluster to the mirror. Pure.
+ * Checks that writes to a mirror's source topics have stopped, and that all records of these topics have been copied.
+ * It runs during a promotion, the planned switch from the source cluster to the mirror. Does no I/O.
  */
 final class MirrorSourceQuiescenceCheck {
     /** Kafka cannot refuse producers, so a quiet time is the only sign that they have stopped. */

@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The ACLs that a mirror copies from its source cluster. None is copied if one of the DENY rules would have no effect
- * in this cluster, because the remaining rules would then admit users whom the source refuses. Pure.
+ * The ACLs that a mirror copies from its source cluster. Copying requires that every DENY rule also takes effect in
+ * this cluster. Otherwise no ACL is copied, because the ALLOW rules would admit users whom the source refuses. Does no
+ * I/O.
  *
- * @param rules the ACLs, with the DENY rules first, so that an interrupted copy admits too few users and not too many
- * @param notes sentences for the operator
+ * @param rules the ACLs, with the DENY rules first, so that an interrupted copy never admits too many users
+ * @param notes messages for the operator
  */
 public record MirroredAcls(List<AccessRule> rules, List<String> notes) {
 

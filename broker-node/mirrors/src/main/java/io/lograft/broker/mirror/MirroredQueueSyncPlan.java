@@ -23,14 +23,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The settings and start offsets that a mirror gives to its copy of a queue (share group) of the source cluster. As
- * with a group's offsets, {@link MirrorOffsetBarrier} holds a start offset back until the records written before it are
- * mirrored. Until it releases one, the queue starts at the partition's first record, so a failover can redeliver
- * records but skips none. Pure.
+ * The settings and start offsets that a mirror copies from a queue (share group) in the source cluster to the local
+ * queue. {@link MirrorOffsetBarrier} delays each start offset until the records that the source had at that time are
+ * mirrored. Until a partition's start offset is first copied, the local queue starts at the partition's first record.
+ * So a failover can redeliver records, but skips none. Does no I/O.
  *
  * @param starts the start offset of each partition; {@link #UNKNOWN} keeps the local start offset, if the queue already
  *     has one
- * @param notes sentences about what is not copied
+ * @param notes messages that explain what is not copied
  */
 public record MirroredQueueSyncPlan(
         SortedMap<String, String> settings, SortedMap<PartitionId, Long> starts, List<String> notes) {

@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * Tracks the incomplete requests of one gRPC Publish stream, on which a client sends records for the broker to produce,
- * and decides which response to send next.
+ * Tracks the incomplete requests of one gRPC Publish stream in the broker, and decides which response to send next. A
+ * client uses such a stream to send records that the broker produces on its behalf.
  *
  * <p>By default, each request gets one complete response, in request order. If the client accepts partial responses, a
- * request that is still incomplete at the second timer tick becomes "late": its results so far are sent, and it no
- * longer counts against the stream's in-flight limit. Pure; guarded by its {@link PublishSession}.
+ * periodic timer checks the requests, and marks one as "late" when it finds it incomplete for the second time. A late
+ * request's results so far are sent, and it counts against a separate, larger limit instead of the stream's in-flight
+ * limit.
+ *
+ * <p>Does no I/O. Its {@link PublishSession} guards it against concurrent use.
  */
 final class PendingPublishes {
     /** The additional windows that late requests may occupy. */

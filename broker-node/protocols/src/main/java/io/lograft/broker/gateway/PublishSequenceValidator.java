@@ -6,9 +6,11 @@ import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.record.NamedProducerId;
 
 /**
- * Validates the requests of one Publish stream of the simple API (the gRPC API for clients without an SDK). It checks
- * that the producer name, which serves to avoid duplicates, is set by the first request and never changes, that
- * sequence numbers increase, and that no batch has too many records. Pure; owned by the thread that reads the stream.
+ * Validates the requests of one Publish stream, on which a gRPC client without an SDK produces records. To avoid
+ * duplicates, such a client may give itself a producer name and number its records.
+ *
+ * <p>Only the first request can set the name, and later requests cannot change it. Sequence numbers must increase. The
+ * number of records in a batch is limited too. Does no I/O. Owned by: the thread that reads the stream.
  */
 final class PublishSequenceValidator {
     static final int BATCH_RECORDS_MAX = 1_000;

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
- * Writes the records that a client sends on one gRPC Publish stream, using an SDK producer inside the broker. It blocks
- * at that producer's limit of in-flight bytes.
+ * Writes the records that a client sends on one gRPC Publish stream, using an SDK producer inside the broker. A write
+ * blocks while that producer is at its limit of in-flight bytes.
  *
- * <p>The absence of a topic is cached for a second, so that its records do not each wait for a lookup. A named producer
- * (one that avoids duplicates under a name that the client chose) needs no such cache, because it fails all further
- * records for that topic itself.
+ * <p>If a topic does not exist, further records for it fail at once for a second, instead of each waiting for a lookup.
+ * This shortcut is not used for a named producer (one that avoids duplicates under a name that the client chose),
+ * because such a producer already fails all further records for that topic.
  */
 final class SdkPublishStreamWriter implements PublishStreamWriter {
     private static final long MISSING_NS = 1_000_000_000;

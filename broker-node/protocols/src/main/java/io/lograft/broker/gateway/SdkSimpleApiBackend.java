@@ -30,9 +30,12 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Implements the reads and writes of the simple API, the gRPC service for clients that have only generated stubs. It
- * runs the Java SDK inside the broker, which connects to this broker on first use and finds leaders like any client.
- * Writes that carry no producer name share producers, and therefore batches. Each read has its own consumer.
+ * Implements the reads and writes of the simple API, the gRPC service for clients that use generated stubs instead of
+ * an SDK. It does so by running the Java SDK inside the broker. The SDK connects to this broker on first use, and finds
+ * leaders like any client.
+ *
+ * <p>A client that supplies a producer name, to avoid duplicates across its restarts, gets its own producer. Writes
+ * without a name share producers, and therefore batches. Each read has its own consumer.
  */
 final class SdkSimpleApiBackend implements SimpleApiBackend {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves one gRPC Work stream, on which the broker consumes a queue (share group) on a client's behalf, as part of the
- * simple API.
+ * Serves one gRPC {@code Work} stream, on which the broker consumes a queue (share group) on a client's behalf. The
+ * stream is part of the simple API, which is for clients without an SDK.
  *
- * <p>The stream's own thread sends records, as many as the client is ready to receive (its credit), and the results of
- * the client's settlements (acknowledge, retry, reject or release). Forwarding a settlement to the queue does not
- * block, so the thread that receives the settlement does it. Thread-safe.
+ * <p>A dedicated thread sends as many records as the client is ready to receive. The client settles each record: it
+ * acknowledges, retries, rejects or releases it. The thread that receives a settlement forwards it to the queue
+ * directly, because forwarding does not block. The dedicated thread then sends the result to the client. Thread-safe.
  */
 final class SimpleApiWorkerSession extends SimpleApiStreamSession<WorkRequest, WorkResponse> {
     private static final int UNSETTLED_MAX = 10_000;

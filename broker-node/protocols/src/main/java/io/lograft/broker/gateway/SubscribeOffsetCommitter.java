@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Commits the offsets of one gRPC Subscribe stream, on which the broker consumes on a client's behalf, and sends the
- * results in order. If too many commits are in flight, a new one waits for the oldest. Owned by: the stream's thread.
+ * Commits a client's offsets for one gRPC Subscribe stream, on which the broker runs a consumer on the client's behalf.
+ * The commits' results go back to the client in request order. If too many commits are in flight, a new commit waits
+ * for the oldest. Owned by: the stream's thread.
  */
 final class SubscribeOffsetCommitter {
     private static final int IN_FLIGHT_MAX = 64;

@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The poll loop of one gRPC Subscribe stream, on which the broker consumes on a client's behalf. It sends as many bytes
- * of records as the client has allowed (its credit), notifies the client of rebalances, and applies the client's offset
- * commits and releases of revoked partitions. It holds at most the records of one poll, plus what the underlying
- * consumer has prefetched. Owned by: the stream's thread.
+ * The broker's poll loop for one gRPC Subscribe stream. On such a stream, the broker runs a consumer on behalf of a
+ * client that has no SDK.
+ *
+ * <p>The loop sends the client as many bytes of records as the client has asked for (its credit), and notifies it of
+ * rebalances. In return, the client sends offset commits, and confirms when it is done with revoked partitions. At most
+ * the records of one poll are in memory, plus what the consumer has prefetched. Owned by: the stream's thread.
  */
 final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListener {
     // Below the 4 MiB that gRPC clients take in one message unless told otherwise.

@@ -5,15 +5,17 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 
 /**
- * Reports the voters that the metadata quorum lacks, compared with {@code metadata.voters}. Pure.
+ * The voters that the metadata quorum lacks, compared with the setting {@code metadata.voters}. Does no I/O.
  *
- * <p>Brokers read that setting only at startup, so it may name voters that an operator has removed on purpose. Such a
- * broker does not count as missing if another one votes in its place, or if the cluster has forgotten it. Two voters
- * are too few unless the setting lists two, because they tolerate no failure.
+ * <p>Brokers read that setting only at startup, so it may still list a voter that an operator has removed on purpose. A
+ * listed broker is therefore ignored if another broker votes in its place, or if it has been unregistered.
+ *
+ * <p>A quorum of two tolerates no failure, so it counts as complete only if the setting lists exactly two voters.
  *
  * @param wantedCount how many voters the quorum should have
- * @param missingCount how many of them it lacks
- * @param missing the brokers that should vote and do not; empty if no voter is lacking, or the setting names none
+ * @param missingCount how many voters the quorum lacks
+ * @param missing the listed brokers that should vote and do not; empty if the quorum is complete, or the setting lists
+ *     no such broker
  */
 public record VoterShortage(int wantedCount, int missingCount, List<BrokerId> missing) {
     /**

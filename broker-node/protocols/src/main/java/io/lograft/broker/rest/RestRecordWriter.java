@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the records of a REST produce request through one gRPC PublishBatch stream, and builds the response.
+ * Produces the records of a REST produce request, by sending them in batches on one gRPC {@code PublishBatch} stream,
+ * and builds the HTTP response. A client that wants its retries deduplicated supplies a producer name and a sequence
+ * number.
  *
- * @param producer the client-chosen producer name under which duplicates are detected, or empty
- * @param firstSequence the sequence of the first record; 0 without a producer name
+ * @param producer the client-chosen producer name, or empty
+ * @param firstSequence the sequence number of the first record; 0 without a producer name
  */
 record RestRecordWriter(String producer, long firstSequence) {
     /** The most that one message of the stream may have. */

@@ -4,15 +4,16 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.util.Optional;
 
 /**
- * The phase of a partition's upload to remote storage, in {@link RemoteLogStateMachine}. An upload builds objects,
- * stores a new manifest that lists them, and commits a pointer to that manifest to the cluster metadata.
+ * The phase of a partition's upload to remote storage, in {@link RemoteLogStateMachine}. An upload builds objects from
+ * the records, stores a new manifest that lists the objects, and commits a pointer: the record in the cluster metadata
+ * that names the current manifest.
  *
  * <pre>
  * Idle ──▶ Building ──▶ Storing ──▶ Committing ──the metadata show the pointer──▶ Idle
  * </pre>
  *
- * <p>A change of only the start offset or the settings uploads no records, so it goes from Idle to Storing. Dropping
- * all of a partition's objects stores nothing, so it goes to Committing from any phase.
+ * <p>If only the start offset or the settings change, there are no records to upload, so Building is skipped. If the
+ * partition drops all its objects, there is no manifest to store, so any phase leads straight to Committing.
  *
  * <p>Building and Storing can be abandoned. Committing cannot, because the metadata quorum may already have received
  * the new pointer. If any other pointer appears in the metadata, the phase returns to Idle.

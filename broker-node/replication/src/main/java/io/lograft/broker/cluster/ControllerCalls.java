@@ -32,8 +32,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Sends a broker's commands, metadata barriers and voter changes to the controller. A call that certainly had no effect
- * is retried until its timeout, on a new controller if necessary.
+ * Sends a broker's requests to the controller: metadata commands, changes of the quorum's voters, and barriers, which
+ * wait until this broker has caught up with the controller's metadata. A request that is known to have had no effect is
+ * retried until its timeout, on a new controller if necessary.
  *
  * <p>Owned by: metadata loop; {@link #submit} and {@link #changeVoters} may be called by any thread.
  */

@@ -25,18 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the active controller by querying all configured and discovered voters in parallel. Only a broker that names
- * itself counts, because the others may be out of date. A voter that is not the controller delays its response briefly,
- * and responds at once if it is elected meanwhile. An unresponsive voter does not delay the next round, and its late
- * response is still used.
+ * Finds the active controller for this broker, by querying all configured and discovered voters of the metadata quorum
+ * in parallel, in repeated rounds. A broker is accepted as the controller only if it says so itself, because other
+ * brokers may be out of date. A voter that is not the controller delays its response briefly, and responds at once if
+ * it is elected meanwhile. An unresponsive voter does not delay the next round, and its late response is still used.
  *
- * <p>A voter's gRPC port may change while its Raft port stays the same, so that it can still be elected. Each voter is
- * therefore queried at all its known addresses: from the configuration, the quorum and its last registration. The local
- * broker is queried too, since no other may know its address yet. If a response contains the controller's address, that
- * is queried in the same round.
+ * <p>The queries use gRPC, whereas elections use a separate Raft port. So a voter whose gRPC port has changed can still
+ * become the controller. Each voter is therefore queried at all its known addresses: from the configuration, the quorum
+ * and its last registration. The local broker is queried too, since no other may know its address yet. If a response
+ * contains the controller's address, that address is queried in the same round.
  *
- * <p>A controller of another cluster counts only if no broker of this cluster responds. Otherwise one voter restarted
- * with an old configuration could draw the brokers away from a running cluster.
+ * <p>A controller of another cluster is accepted only if no broker of this cluster responds. Otherwise one voter
+ * restarted with an old configuration could draw the brokers away from a running cluster.
  *
  * <p>Owned by: metadata loop.
  */

@@ -22,14 +22,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds this broker's lost replicas: those that may lack records that they once had. Used at startup and later. Pure.
+ * Finds this broker's lost replicas, meaning replicas that may lack records that they once had. It is used at startup
+ * and later, and does no I/O.
  *
- * <p>A replica is searched for only in the log directory that the metadata assigns to it. If that directory is unusable
- * and some configured directory is missing, the replica counts as offline rather than lost.
+ * <p>Each replica is searched for only in the log directory that the metadata assigns to it. When its log is not found,
+ * there are three cases:
  *
- * <p>A replica without a log counts as lost if the broker has registered before and the log directory is new. It does
- * not count as lost in a log directory that the broker already had. A partition's directory is created durably before
- * the first append, so such a replica never had a record.
+ * <ul>
+ *   <li>The log directory is unavailable. The replica counts as merely offline while any configured directory is
+ *       missing, and otherwise as lost.
+ *   <li>The log directory is new, although the broker has registered before. The replica is lost.
+ *   <li>The broker already had the log directory. Nothing is lost: a partition's folder is created durably before the
+ *       first append, so this replica never had a record.
+ * </ul>
  */
 public final class LostReplicaFinder {
 

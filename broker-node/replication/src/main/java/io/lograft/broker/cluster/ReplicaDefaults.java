@@ -5,7 +5,8 @@ import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.validation.ProduceRules;
 
 /**
- * The broker's default settings for replicas, which topics may override.
+ * The broker-wide values from which each local replica is configured: the broker epoch, and the default settings that a
+ * topic may override.
  *
  * @param brokerEpoch this process's broker epoch
  * @param produce the validation rules for clients' batches

@@ -33,7 +33,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/** Translates a partition's metadata into its replica's configuration. Pure. */
+/**
+ * Derives from the cluster metadata how this broker's replica of a partition should run: its leader and ISR, its log
+ * and remote storage settings, and the rules for produced batches. Does no I/O.
+ */
 final class ReplicaSpecFactory {
     private ReplicaSpecFactory() {}
 

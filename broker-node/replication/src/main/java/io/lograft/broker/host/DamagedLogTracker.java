@@ -18,8 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the damaged logs that one log directory has set aside ({@link DamagedLogStore}), and keeps or deletes them. It
- * caches their partition ids, so that other replicas cause no disk access.
+ * Tracks the damaged replica logs that one log directory has moved aside ({@link DamagedLogStore}) until their replicas
+ * are in sync again. It deletes such a log on request, but preserves it after an unclean election.
+ *
+ * <p>It caches which partitions have a damaged log, so that a call about any other partition needs no disk access.
  */
 final class DamagedLogTracker {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedLogTracker.class);

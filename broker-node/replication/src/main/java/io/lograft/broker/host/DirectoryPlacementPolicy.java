@@ -7,8 +7,9 @@ import java.util.Optional;
 
 /**
  * Chooses the log directory for a new replica: the one with the fewest expected bytes, then with the fewest replicas. A
- * replica that is still catching up is assumed to have at least the broker's average replica size. Otherwise all
- * replicas that arrive together, as in a decommission, would go to one directory.
+ * replica that is still catching up is assumed to have at least the broker's average replica size. Otherwise new
+ * replicas would count as empty, and all that arrive together, as when another broker is decommissioned, would go to
+ * the same directory.
  */
 final class DirectoryPlacementPolicy {
     /**

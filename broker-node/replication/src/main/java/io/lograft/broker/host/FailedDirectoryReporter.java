@@ -11,8 +11,11 @@ import java.util.function.LongSupplier;
 
 /**
  * Reports failed log directories to the controller before the broker requests unfencing, and retries until the report
- * is accepted. A failed directory cannot record the new broker epoch. Without the report, its outdated epoch would make
- * it look like an old copy of the directory at the next startup.
+ * is accepted.
+ *
+ * <p>A broker writes its epoch into each log directory, so that it can recognize a directory that was replaced by an
+ * old copy. It cannot write the new epoch into a failed directory. Without the report, that directory would be mistaken
+ * for an old copy at the next startup.
  *
  * @param brokerEpoch supplies the epoch of the broker's last registration
  */

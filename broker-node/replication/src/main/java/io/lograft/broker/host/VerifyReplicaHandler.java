@@ -16,10 +16,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Serves {@code VerifyReplica} requests for one log directory. Another broker sends them to check this broker's copy of
- * a partition while it repairs its own damaged copy. If the local copy is damaged too, it is not declared lost here,
- * because the requester has no intact copy either. The local scrub (background verification) deals with that damage.
- * Thread-safe.
+ * Serves {@code VerifyReplica} requests for one log directory. A broker that is repairing a damaged replica sends this
+ * request to learn whether this broker's replica of the partition is intact. Thread-safe.
+ *
+ * <p>If the local replica is damaged too, the handler only returns an error. It does not mark the replica to be copied
+ * again, because the requester has no intact copy either. This broker's scrub (background verification) deals with the
+ * damage.
  */
 final class VerifyReplicaHandler {
     static final int STEP_BYTES = 1 << 20;

@@ -32,12 +32,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The pure state machine of one partition replica: it takes events and appends effects to a list. Owned by: partition
- * loop.
+ * The replication state machine of one partition replica. It takes events, and appends the resulting actions (effects)
+ * to a list. Does no I/O. Owned by: partition loop.
  *
- * <p>The shell must deliver one event at a time with the current monotonic time, and execute the effects in order
- * before the next event. It ends each series of events with {@link ReplicaEvent.TurnEnded}. It then reads
- * {@link #nextDeadlineMs}, and delivers a {@link ReplicaEvent.Tick} (and TurnEnded) at that time.
+ * <p>The caller must deliver one event at a time with the current monotonic time, and execute the effects in order
+ * before the next event. The caller ends each series of events with {@link ReplicaEvent.TurnEnded}, and then reads
+ * {@link #nextDeadlineMs}. At that deadline it delivers a {@link ReplicaEvent.Tick}, followed by TurnEnded.
  *
  * <pre>
  *   idle ◀──no leader, or not ours──▶ follower ◀──metadata──▶ leader        (a new LeaderRole for each leader epoch)

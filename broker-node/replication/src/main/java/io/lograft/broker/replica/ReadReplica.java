@@ -3,7 +3,7 @@ package io.lograft.broker.replica;
 import io.lograft.model.BrokerId;
 
 /**
- * A replica that serves consumers.
+ * A replica of a partition from which consumers may fetch.
  *
  * @param logStartOffset the replica has no records below this offset
  */

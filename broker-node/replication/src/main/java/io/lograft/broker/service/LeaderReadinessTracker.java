@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Tracks local replicas that have been elected leader but are still opening, and lets requests wait for them instead of
- * failing, because not all clients retry. A client may learn of a new leader before the leader's log is open, or even
- * before that broker knows of the election. Thread-safe.
+ * Lets requests wait for a local replica that has been elected leader but is still opening. Such requests arrive
+ * because a client may learn of an election before this broker has opened the log, or even knows of the election. The
+ * requests wait instead of failing, because not all clients retry. Thread-safe.
  */
 public final class LeaderReadinessTracker implements LeaderReadinessGate, LocalReplicaRegistry.Watcher {
     /** A replica that takes longer may never open, so later requests do not wait for it in the same leader epoch. */

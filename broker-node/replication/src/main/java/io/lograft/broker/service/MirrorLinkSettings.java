@@ -17,8 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Encodes a mirrored topic's source and mirroring state as read-only topic settings, and parses such settings. A mirror
- * in another cluster reads the settings to detect mirroring cycles and to fail back. Pure.
+ * Exposes a mirrored topic's source and mirroring state as read-only topic settings, such as {@code mirror.state}, and
+ * parses the settings that another cluster exposes. A mirror reads these settings from its source cluster to detect
+ * mirroring cycles, and to fail back (to copy in the opposite direction after a failover). Does no I/O.
  */
 public final class MirrorLinkSettings {
     private static final String NAME = "mirror.name";

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
  * Refuses to set {@code remote.storage.enable=true} on a topic while any broker has no remote storage configured. A
  * partition led by such a broker would keep all its records on disk, and could not read uploaded records. Thread-safe.
  *
- * <p>The check must wait for other brokers' responses, which a {@link TopicCommandBatch} cannot do. So this class
- * intercepts the batch's commands on their way to the controller.
+ * <p>This class intercepts topic changes on their way to the controller. The check cannot run earlier, while
+ * {@link TopicCommandBatch} collects a request's changes, because it must wait for other brokers' responses.
  *
  * @param brokersWithoutStore finds the brokers without remote storage; its future never fails
  */

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Finds setting values that exceed what brokers support, so that a client's change can be refused. The quorum itself
- * accepts such values, because it must replay old log entries unchanged, and because mirrors and restores copy
- * settings. Pure.
+ * Finds setting values that exceed what brokers support, so that a broker can refuse a client's config change before
+ * submitting it to the metadata quorum. The quorum cannot enforce these limits itself: it must replay old log entries
+ * unchanged, and accept the settings that mirrors and restores copy. Does no I/O.
  */
 public final class SettingLimitChecker {
     /** How a client's change with an unsupported value is handled. */

@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A topic's rules for the batches that clients send.
+ * The rules against which a broker validates the batches that producers send to one topic.
  *
- * @param batchBytesMax {@code max.message.bytes}: greatest size of a batch, as sent and as it is on disk; at most
+ * @param batchBytesMax {@code max.message.bytes}: the maximum size of a batch, both as sent and as stored; at most
  *     {@link #BATCH_BYTES_LIMIT}
- * @param areKeysNeeded true for a compacted topic, which would lose a record without a key
- * @param ban present for a read-only topic
+ * @param areKeysNeeded true for a compacted topic, where compaction would remove a record without a key
+ * @param ban why the topic is read-only; empty if it is writable
  */
 public record ProduceRules(
         int batchBytesMax,

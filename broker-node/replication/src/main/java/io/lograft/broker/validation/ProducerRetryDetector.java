@@ -7,9 +7,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Detects when the idempotent producer on one connection rewinds its sequence to retry a partition's batches. A
- * producer retries from its oldest unacknowledged batch, so no earlier batch is outstanding. A leader that has no state
- * for the producer can therefore accept that batch as the first, without reordering records. Pure.
+ * Detects, on the broker, that the idempotent producer on one connection has gone back to an earlier sequence number to
+ * retry a partition's batches.
+ *
+ * <p>A leader that has no state for the producer needs this to know which batch comes first. A producer always retries
+ * from its oldest unacknowledged batch, so the leader can accept that batch without reordering records. Does no I/O.
  */
 public final class ProducerRetryDetector {
     /** Bounds the entries, which accumulate for deleted partitions. Clearing them costs a producer one more retry. */

@@ -14,13 +14,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * An LRU cache of the schemas that are needed to decode records. It also limits requests to the schema registry.
+ * An LRU cache of the schemas that are needed to decode records. A schema never changes, so it does not expire. Failed
+ * lookups are cached briefly, to limit the requests to the schema registry.
  *
- * <p>Each registry context (namespace) has its own schema ids, so the cache key is id and subject. A schema never
- * changes, so it does not expire. Failures are cached briefly. Thread-safe: one thread fetches at a time, while others
- * are served from the cache.
+ * <p>The cache key is schema id and subject, because an id is unique only within the subject's namespace (its registry
+ * context). Thread-safe: one thread fetches at a time, while others are served from the cache.
  *
- * <p>Guava's cache limits either the count or the size of its entries, and this one needs both limits.
+ * <p>Guava's cache is not used, because it cannot limit both the count and the size of its entries.
  */
 final class SchemaCache {
     static final int SCHEMAS_MAX = 1000;

@@ -9,14 +9,16 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * The end offset, record count and transaction outcomes of a replica that {@code kafka import} reads, from a scan of
- * its batch headers.
+ * Summarizes a replica's files for the CLI's {@code kafka import}: the end offset, record count and transaction
+ * outcomes, found by scanning the batch headers.
  *
- * @param lastEpoch the last leader epoch. It may be known only from the batches, if the replica lacks its epoch file or
- *     has records in Lograft's write-ahead journal
+ * @param lastEpoch the latest leader epoch in the epoch checkpoint file or in the batches. The file alone is not
+ *     enough: it may be missing, or may not cover records that are in a Lograft broker's write-ahead journal
  * @param endOffset the log end offset
- * @param recordCount without control, aborted and deleted records; a compressed v0 or v1 set counts as one
- * @param damage the first damage, after which the scan continued at the next segment; null if all headers are intact
+ * @param recordCount the number of records, excluding control, aborted and deleted ones. A compressed message set of
+ *     format v0 or v1 counts as one record
+ * @param damage the first corruption found, after which the scan continued at the next segment; null if all headers are
+ *     intact
  */
 public record ImportedReplicaSummary(
         KafkaReplicaFiles copy,

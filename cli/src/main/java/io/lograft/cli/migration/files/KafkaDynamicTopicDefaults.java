@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Collects the topic defaults that were set as dynamic broker configs in a Kafka cluster, for {@code kafka import}.
- * Pure.
+ * Collects the topic defaults, such as {@code log.retention.ms}, that were set as dynamic broker configs in a Kafka
+ * cluster, for the {@code kafka import} command. Does no I/O.
  */
 final class KafkaDynamicTopicDefaults {
     /** The resource name of cluster-wide settings. */

@@ -6,16 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Describes the files of one partition replica in a log directory that {@code kafka import} reads.
+ * Describes the files of one partition replica that {@code kafka import} reads. The files may come from a log directory
+ * of Kafka or of Lograft.
  *
- * @param topicId as Kafka writes it; empty for a version without topic ids
+ * @param topicId the topic id in Kafka's text form; empty for a Kafka version without topic ids
  * @param segments the {@code .log} files, in offset order
- * @param logStart the log start offset; the first segment may begin below it, or above it with tiered storage
+ * @param logStart the log start offset. The first segment may begin below this offset or, with tiered storage, above it
  * @param lastEpoch the last leader epoch, or -1 if unknown
- * @param isOfLograft whether Lograft rather than Kafka wrote the files. Lograft's files do not reveal whether remote
- *     storage has records below {@code logStart}
- * @param overlays for each segment, its data in Lograft's write-ahead journal; readable while the log directory is open
- * @param lacksJournal whether a Lograft broker did not stop cleanly, and its journal is missing or damaged
+ * @param isOfLograft whether Lograft wrote the files. Lograft's files do not reveal whether remote storage has records
+ *     below {@code logStart}
+ * @param overlays each segment's data in Lograft's write-ahead journal, which may hold records that the segment file
+ *     lacks; readable while the log directory is open
+ * @param lacksJournal true if records may be missing, because a Lograft broker stopped uncleanly and its journal is
+ *     absent or damaged
  */
 public record KafkaReplicaFiles(
         Path directory,

@@ -4,8 +4,8 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * Decides when a consumer's retried fetch errors mean that a partition is unreadable. A storage error means that at
- * once. Other errors are normal during a failover, so they must keep recurring first.
+ * Decides when a partition counts as unreadable for an SDK consumer that keeps retrying failed fetches. A storage error
+ * counts at once. Other errors are normal during a failover, so they count only if they keep recurring.
  * {@link io.lograft.client.core.ClientWarningRateLimiter} issues a warning once the partition has been unreadable for a
  * while. Owned by: client loop.
  */

@@ -19,17 +19,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The SDK consumer's state machine for the classic group protocol, in which a member assigns. In a rebalance it revokes
- * all partitions before it rejoins. If all its assignors are cooperative, it keeps reading, revokes only what the new
- * assignment removes, and rejoins so that others get those partitions.
+ * The SDK consumer's state machine for the classic group protocol, in which the group leader assigns the partitions. In
+ * an eager rebalance, the consumer revokes all its partitions before it rejoins. If all its assignors are cooperative,
+ * the consumer instead keeps reading, and revokes only the partitions that the new assignment removes. It then rejoins
+ * so that other members get them.
  *
  * <pre>
- * OUT       not subscribed, or failed
- * JOINING   no answer yet to a join
- * SYNCING   joined, but not assigned
- * STABLE    assigned; sends heartbeats, also while the application gives partitions up
- * LEAVING   no answer yet to a leave
- * STALE     out of the group because the application did not poll; joins when it does
+ * state     the consumer
+ * OUT       is not subscribed, or has failed
+ * JOINING   waits for the response to its join request
+ * SYNCING   has joined, and waits for its assignment
+ * STABLE    has its assignment, and sends heartbeats, even while it revokes partitions
+ * LEAVING   waits for the response to its leave request
+ * STALE     has left because the application did not poll, and rejoins at the next poll
  * </pre>
  *
  * <p>Owned by: client loop.

@@ -18,13 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The I/O-free logic of an SDK consumer's group membership. It connects {@link GroupMemberStateMachine} with offset
- * commits and with the application's assignment changes. An assigned partition is passed to the application once its
- * topic name and committed offset are known. A revoked partition is given back to the group only once the offset at
- * which reading started is committed. The SDK and the simulator both run this class, and supply the I/O through
- * {@link GroupMemberPort}.
+ * Manages an SDK consumer's group membership: runs the group protocol ({@link GroupMemberStateMachine}), commits
+ * offsets, and passes assignment changes to the application.
  *
- * <p>Owned by: client loop.
+ * <p>The application gets an assigned partition once its topic name and committed offset are known. If the partition
+ * has no committed offset, the consumer commits the offset at which it starts reading. A revocation of the partition
+ * waits for that commit.
+ *
+ * <p>Does no I/O. The SDK and the simulator both run this class, and supply the I/O by implementing
+ * {@link GroupMemberPort}. Owned by: client loop.
  */
 public final class GroupMemberCore {
     private static final long CALL_MS = 3_000;

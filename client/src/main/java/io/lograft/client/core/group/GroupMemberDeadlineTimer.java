@@ -1,8 +1,8 @@
 package io.lograft.client.core.group;
 
 /**
- * Wakes the SDK's state machine for a consumer group member at its earliest deadline, so that not every event needs a
- * timer of its own. Owned by: client loop.
+ * The timer of a consumer group member's state machine in the SDK. It fires at the state machine's earliest deadline,
+ * which avoids scheduling a timer for every event. Owned by: client loop.
  */
 final class GroupMemberDeadlineTimer {
     private final GroupMemberPort port;

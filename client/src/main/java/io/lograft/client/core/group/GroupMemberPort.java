@@ -11,9 +11,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The interface through which {@link GroupMemberCore}, a consumer's group membership logic, reaches its event loop, the
- * group coordinator and the application, real or simulated. Each coordinator call completes exactly once, in a later
- * task of the loop. Exactly one of the call's response and failure is non-null.
+ * Everything that an SDK consumer's group membership logic ({@link GroupMemberCore}) needs from outside: an event loop,
+ * calls to the group coordinator, and notifications to the application. An implementation may be real or simulated.
+ *
+ * <p>The callback of each coordinator call runs exactly once, in a later task of the event loop. It receives either a
+ * response or a failure, and the other is null.
  */
 public interface GroupMemberPort {
     /** The identity under which offsets are committed. */

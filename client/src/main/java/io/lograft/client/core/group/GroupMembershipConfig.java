@@ -1,10 +1,12 @@
 package io.lograft.client.core.group;
 
 /**
- * The member identity and the poll limit that a consumer's {@link GroupMemberStateMachine} needs.
+ * The settings that the SDK consumer's {@link GroupMemberStateMachine} needs to take part in a group: the member's ids
+ * and its maximum poll interval.
  *
- * @param memberId random, never used by another member
- * @param instanceId empty: a dynamic member; otherwise its partitions are kept for it while it is away for a short time
+ * @param memberId a random id that no other member ever uses
+ * @param instanceId the id of a static member, which keeps its partitions during a short absence; empty for a dynamic
+ *     member
  * @param maxPollIntervalMs a member whose application does not poll for this long leaves the group
  */
 public record GroupMembershipConfig(String memberId, String instanceId, long maxPollIntervalMs) {

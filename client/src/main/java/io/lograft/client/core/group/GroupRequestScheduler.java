@@ -3,8 +3,8 @@ package io.lograft.client.core.group;
 import io.lograft.model.Backoff;
 
 /**
- * Decides when a group member sends its next request to the coordinator. Requests are numbered, and only the response
- * to the newest is awaited. Owned by: client loop.
+ * Decides when an SDK consumer sends its next request to the group coordinator. Requests are numbered, and only the
+ * response to the newest is awaited. Owned by: the client's event loop.
  */
 final class GroupRequestScheduler {
     private static final int LEAVE_ATTEMPTS_MAX = 5;

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides when a consumer commits its start offset in a partition that has no committed offset, even if auto-commit is
- * off. Without that commit, the next owner of an idle partition would seek to the end again, and skip the records
- * written in between.
+ * Decides when a consumer commits its starting position in a partition that has no committed offset. This commit
+ * happens even if auto-commit is off. Suppose that a consumer started at the end of an idle partition, and committed
+ * nothing. The partition's next owner would then seek to the new end, and skip the records written in between.
  *
  * <p>Owned by: client loop.
  */

@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tracks a consumer's assignment changes that have not reached the application yet. An assigned partition is handed to
- * the application once its topic name and committed offset are known. If it is revoked before that, the application
- * never sees it. The application may not commit offsets for a partition that the consumer has lost, even before it
- * learns of the loss.
+ * Tracks an SDK consumer's assignment changes that have not reached the application yet. A newly assigned partition is
+ * handed to the application once its topic name and committed offset are known. A partition that is revoked before then
+ * is never handed over. Lost partitions are tracked too, so that offset commits for them are refused even before the
+ * application learns of the loss.
  *
  * <p>Owned by: client loop.
  */

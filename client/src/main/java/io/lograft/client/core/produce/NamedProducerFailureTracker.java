@@ -10,11 +10,13 @@ import java.util.Map;
  * Tracks the partitions and topics in which a named producer must stop writing after a failure. Such a producer has a
  * name chosen by the application, and avoids duplicates across its own restarts.
  *
- * <p>Leaders treat every sequence below the newest as written. So no record may follow a failed one, or a resend of the
- * failed record would be dropped as a duplicate. The whole topic stops if the record failed before it had a partition.
- * Only an error in the record itself, such as its size, lets later records continue; its sequence is then used up.
+ * <p>A leader treats every sequence number below the newest as written. If a later record were written after a failed
+ * one, a resend of the failed record would be dropped as a duplicate. So a failure stops writing to the record's
+ * partition, or to its whole topic if no partition was chosen yet. The exception is a record that is itself invalid,
+ * for example too large: its sequence number is skipped, and writing continues.
  *
- * <p>Keyed by topic name, so that a stop outlasts the recreation of the topic. Pure; owned by the thread that sends.
+ * <p>Topics are tracked by name, so writing stays stopped even if a topic is recreated. Does no I/O. Owned by: the
+ * thread that sends.
  */
 public final class NamedProducerFailureTracker {
     /** Ends the message of a stop. The packages for Python and Node.js up to 0.5.0 look for these very words. */

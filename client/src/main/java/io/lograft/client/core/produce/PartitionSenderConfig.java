@@ -1,17 +1,20 @@
 package io.lograft.client.core.produce;
 
 /**
- * The configuration of a producer's {@link PartitionSender}.
+ * The configuration of a {@link PartitionSender}, which sends a producer's batches to one partition.
  *
- * @param inFlightMax greatest number of unacknowledged batches; the brokers recognise retries of the last five
- * @param lingerMs how long an open batch may wait for more records while others are in flight
- * @param deliveryTimeoutMs after this time since its first record a batch fails
+ * @param inFlightMax the maximum number of unacknowledged batches; the brokers recognise retries of the last five
+ * @param lingerMs how long a batch may wait for more records while other batches are in flight
+ * @param deliveryTimeoutMs how long after its first record an undelivered batch fails
  * @param suspectAfterMs after this time without a response the leader counts as hung, and metadata is requested from
  *     another broker
- * @param isIdempotent retries leave no duplicates; else only one batch is in flight, so that retries keep the order
- * @param expectsAcks false for acks=none: a batch counts as done once it was sent
- * @param namedId the id of a named producer, or {@link #NO_NAME}
- * @param lingerMinMs how long an open batch waits even with none in flight, unless other partitions' batches are sent
+ * @param isIdempotent true if retries must leave no duplicates. Without idempotence only one batch is in flight, so
+ *     that retries keep the order
+ * @param expectsAcks false for acks=none, where a batch counts as done once it is sent
+ * @param namedId the producer id if the application has named the producer, to avoid duplicates across restarts;
+ *     otherwise {@link #NO_NAME}
+ * @param lingerMinMs how long a batch waits for more records when no batch is in flight. The wait ends early if other
+ *     partitions' batches are sent
  */
 public record PartitionSenderConfig(
         int inFlightMax,

@@ -4,22 +4,22 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 
 /**
- * The state machine of a transactional producer. It also decides what the application must do after a failure. Each row
- * below gives a state, an event, and the next state.
+ * The state machine of the SDK's transactional producer. It also decides what the application must do after a failure.
  *
  * <pre>
- * READY       begin                            OPEN
- * OPEN        a record or an offset fails      FAILED
- * OPEN        commit                           COMMITTING
- * OPEN, FAILED   abort                         ABORTING
- * COMMITTING  the coordinator has aborted it   FAILED
- * COMMITTING, ABORTING   success               READY
- * COMMITTING, ABORTING   no answer             the same; the call is repeated
- * COMMITTING, ABORTING   any other refusal     ENDED
+ * State                 Event                             Next state
+ * READY                 begin is called                   OPEN
+ * OPEN                  sending a record or offset fails  FAILED
+ * OPEN                  commit is called                  COMMITTING
+ * OPEN, FAILED          abort is called                   ABORTING
+ * COMMITTING            the coordinator reports an abort  FAILED
+ * COMMITTING, ABORTING  the request succeeds              READY
+ * COMMITTING, ABORTING  no response arrives               unchanged; the call is repeated
+ * COMMITTING, ABORTING  any other error is returned       ENDED (the producer is unusable)
  * </pre>
  *
- * <p>Methods return null if the caller may continue, and throw IllegalStateException if called in the wrong order.
- * Owned by: the producer's thread.
+ * <p>Methods that return an error return null if the caller may continue. A call in the wrong order throws
+ * IllegalStateException. Owned by: the producer's thread.
  */
 public final class ProducerTransactionState {
     /** What the application does next. */

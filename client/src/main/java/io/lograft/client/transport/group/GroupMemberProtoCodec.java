@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Converts a consumer's heartbeats, offset commits and offset fetches between Protobuf messages and the SDK core's
- * types.
+ * Converts an SDK consumer's heartbeats, offset commits and offset fetches between Protobuf messages and the types that
+ * its group membership logic uses.
  */
 final class GroupMemberProtoCodec {
     private GroupMemberProtoCodec() {}

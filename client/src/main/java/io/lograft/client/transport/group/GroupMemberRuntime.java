@@ -39,9 +39,10 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Runs a consumer's {@link GroupMemberCore} on the client loop and over gRPC, so that it stays in its group even while
- * the application is busy. Assignment changes are queued in {@link #steps}. Public methods are thread-safe, and are
- * documented at the core's methods of the same name.
+ * Keeps an SDK consumer in its group, even while the application is busy. It runs the membership logic,
+ * {@link GroupMemberCore}, on the SDK's event loop, and sends the resulting requests to the coordinator over gRPC.
+ * Assignment changes wait for the application in {@link #steps}. Public methods are thread-safe; see the methods of the
+ * same name in {@link GroupMemberCore}.
  */
 public final class GroupMemberRuntime {
     private final Session session;

@@ -7,8 +7,9 @@ import java.util.function.LongPredicate;
 /**
  * The internal configuration of an SDK queue worker (a share group consumer).
  *
- * @param metadataIndex an index of the metadata log at which the metadata include the queue's settings
- * @param keepsLeases true if the worker does not join the group, and its leases (acquisition locks) outlive it
+ * @param metadataIndex how far a broker must have applied the metadata log to be sure to know the queue's settings
+ * @param keepsLeases true if the worker does not join the group, and its leases (acquisition locks) remain after the
+ *     worker is closed
  */
 public record QueueWorkerSettings(
         String queue,

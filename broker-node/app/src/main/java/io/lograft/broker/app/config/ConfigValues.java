@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Gives typed access to a broker's merged settings, with defaults for those that are not set. */
+/**
+ * Gives typed access to a broker's settings, after they were merged from all configuration sources. A setting that is
+ * not set has its default.
+ */
 final class ConfigValues {
 
     private final Map<String, SettingValue> settings;

@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * Holds a Kafka broker's settings while they are translated into Lograft's. It resolves per-listener overrides, and
- * tracks which settings were read and which are unsupported. Pure.
+ * tracks which settings were read and which are unsupported. Does no I/O.
  */
 final class KafkaConfigTranslationState {
     private final Map<String, String> kafka;

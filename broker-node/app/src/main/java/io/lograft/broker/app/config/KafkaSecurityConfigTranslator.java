@@ -20,9 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks and translates the security settings of a Kafka broker with SASL listeners. Lograft must authenticate the same
- * clients, with the same principals and permissions. Each setting that would prevent this is reported, with a suggested
- * fix. {@link KafkaSaslConfigTranslator} translates the mechanisms. Pure. Each instance translates one configuration.
+ * Translates the security settings of a Kafka broker with SASL listeners into Lograft's settings. The goal is that
+ * Lograft authenticates the same clients, with the same principals and permissions. Each Kafka setting that conflicts
+ * with this goal is reported, with a suggested fix. {@link KafkaSaslConfigTranslator} translates the SASL mechanisms.
+ * Does no I/O. Each instance translates one configuration.
  */
 final class KafkaSecurityConfigTranslator {
     /** The security settings that have the same name in Kafka. */

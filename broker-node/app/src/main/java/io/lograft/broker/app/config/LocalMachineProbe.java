@@ -9,7 +9,10 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Queries the local machine's addresses, ports and files, as needed to translate a Kafka broker's settings. */
+/**
+ * Checks whether a host name belongs to this machine, a TCP port is in use, or a file exists. The translation of a
+ * Kafka broker's settings into Lograft's needs these checks.
+ */
 public interface LocalMachineProbe {
     /** Returns true if the host is a name or an address of this machine. */
     boolean isLocalHost(String host);

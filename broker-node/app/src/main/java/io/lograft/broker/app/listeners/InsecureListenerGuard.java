@@ -18,10 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses to start a broker that would be reachable from the network without security, unless that was configured
- * explicitly. A broker upgraded from a Lograft version without security is exempt until it first starts with security
- * required. A broker that is not exempt writes marker files to its log directories, so that a lost {@code security.dir}
- * setting stops the broker instead of exposing it.
+ * Keeps a broker from being exposed to the network without security by accident. Such a broker starts only if its
+ * configuration explicitly allows insecure access.
+ *
+ * <p>Marker files in the log directories record whether the last start required security. So losing the
+ * {@code security.dir} setting stops the broker instead of exposing it.
+ *
+ * <p>A broker upgraded from a Lograft version that had no security may stay insecure. The check and the marker files
+ * apply to that broker from its first start with security required.
  */
 public record InsecureListenerGuard(BrokerConfig config) {
     private static final Logger LOG = LoggerFactory.getLogger(InsecureListenerGuard.class);

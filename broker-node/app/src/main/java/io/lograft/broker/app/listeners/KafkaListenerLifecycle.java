@@ -46,10 +46,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the broker's Kafka-protocol listeners at startup, and closes them at shutdown. It publishes their advertised
- * addresses in the metadata whenever the broker's registration lacks these addresses, as after each start.
+ * addresses in the cluster metadata whenever the broker's registration lacks them, which is the case after each start.
  *
- * <p>The ports refuse connections until the broker is first unfenced. All clients move on to another broker after a
- * refused connection. If the broker accepted the connection and then closed it, some clients would report a TLS
+ * <p>The ports refuse connections until the broker is first unfenced, because a refused connection makes every Kafka
+ * client try another broker. If the broker accepted the connection and then closed it, some clients would report a TLS
  * misconfiguration.
  */
 public final class KafkaListenerLifecycle implements AutoCloseable {

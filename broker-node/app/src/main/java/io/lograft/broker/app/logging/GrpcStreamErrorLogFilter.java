@@ -5,9 +5,10 @@ import java.util.logging.Filter;
 import java.util.logging.LogRecord;
 
 /**
- * Keeps gRPC's "Stream Error" warnings out of the log if they are about the peer: frames for a call that has just
- * ended, or a call that ends while its responses are being written. Both happen whenever a call is cancelled, and any
- * client can cause as many as it likes. A warning that has an exception of the broker as its cause stays.
+ * Suppresses the gRPC "Stream Error" warnings that the remote side causes. gRPC logs one when HTTP/2 frames arrive for
+ * a call that has just ended, or when a call ends while its responses are being written. Both are normal for a
+ * cancelled call, so any client could flood the broker's log. A warning caused by an exception in the broker's own code
+ * is still logged.
  */
 final class GrpcStreamErrorLogFilter implements Filter {
     private final Consumer<String> details;

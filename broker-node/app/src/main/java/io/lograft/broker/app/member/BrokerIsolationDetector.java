@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether a broker without a controller session is isolated by a network partition, or the whole cluster has no
- * controller. An isolated broker has stale metadata, so its clients should move to other brokers. Otherwise it must
- * keep them, because its leaders still serve.
+ * Decides why this broker has no session with the controller: either a network partition has isolated the broker, or
+ * the whole cluster has no controller. An isolated broker has stale metadata, so its clients should move to other
+ * brokers. If the whole cluster has no controller, the broker must keep its clients, because it still serves the
+ * partitions that it leads.
  *
- * <p>A broker that does not respond may be dead or unreachable, and counts as unreachable. Pure; used by one thread.
+ * <p>The decision is based on polls of the other brokers. A broker that does not respond counts as unreachable,
+ * although it may be dead. Does no I/O, and is not thread-safe.
  */
 final class BrokerIsolationDetector {
     /** An election ends well within this time. */

@@ -33,9 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a broker's startup sequence: it recovers the logs, registers with the controller, stores the broker epoch in
- * each log directory, and requests unfencing with the list of its lost (damaged or outdated) replicas. A directory that
- * has lost data stores the epoch only after the broker is unfenced. Owned by: metadata loop.
+ * Runs a broker's startup sequence. The broker recovers its logs, registers with the controller, and stores the new
+ * broker epoch in each log directory. It then asks the controller to unfence it, and reports in that request which
+ * replicas are damaged or outdated.
+ *
+ * <p>A log directory that has lost data gets the new epoch only after unfencing, when the controller knows of the loss.
+ * Owned by: metadata loop.
  */
 final class BrokerStartup implements MetadataImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);

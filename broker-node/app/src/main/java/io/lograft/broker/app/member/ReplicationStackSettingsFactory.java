@@ -15,7 +15,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Builds the session, replica and log settings for a {@link BrokerReplicationStack} from the broker's configuration.
+ * Derives from the broker's configuration the settings of {@link BrokerReplicationStack}, the part of a broker that
+ * replicates partitions. They cover the broker's session with the controller, its replicas and their logs.
  */
 public final class ReplicationStackSettingsFactory {
     private static final long CHECKPOINT_MS = 5_000;

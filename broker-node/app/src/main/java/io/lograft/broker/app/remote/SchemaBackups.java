@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Backs up and restores the built-in schema registry. It is an adapter, because the remote storage module does not
- * depend on the registry.
+ * Converts the content of the built-in schema registry into a backup for remote storage, and restores the registry from
+ * such a backup. This adapter exists so that the remote storage module need not depend on the registry.
  */
 public final class SchemaBackups {
     private SchemaBackups() {}

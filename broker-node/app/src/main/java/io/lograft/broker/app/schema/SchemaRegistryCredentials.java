@@ -20,9 +20,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Reads the certificates and credentials for an external schema registry, from a directory laid out like the one for
- * the CLI's {@code --security} option. Each file is optional. Requests are rare, so the files are read for each
- * request, and renewing a file needs no restart.
+ * Reads the TLS certificates, and the token or password, with which a broker calls an external schema registry. They
+ * are optional files in one directory, named as for the CLI's {@code --security} option. Requests are rare, so the
+ * files are read for each request, and renewing a file needs no restart.
  */
 record SchemaRegistryCredentials(Path directory) {
     private static final char[] NO_PASSWORD = new char[0];

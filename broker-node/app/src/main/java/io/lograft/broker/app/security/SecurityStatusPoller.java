@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Polls all brokers for their security status, such as mode and certificate expiry. It falls back to the voters'
- * configured addresses, because there may be no metadata yet.
+ * Lets a broker poll all brokers for their security status, such as the security mode and certificate expiry. The
+ * brokers' addresses come from the cluster metadata. Because there may be no metadata yet, the configured addresses of
+ * the metadata quorum's voters serve as a fallback.
  */
 final class SecurityStatusPoller implements AutoCloseable {
     private final Supplier<ClusterImage> image;

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles SyncGroup for a classic group. The group leader's request carries all assignments, and the other members'
- * requests wait for it.
+ * Handles SyncGroup for a classic group. The group leader's request carries all assignments, so the other members'
+ * requests wait until the leader's has arrived.
  *
- * <p>Owned by: the group coordinator shard's loop.
+ * <p>Owned by: the event loop of the group's coordinator.
  */
 final class SyncGroupHandler {
     private final ClassicMembers members;

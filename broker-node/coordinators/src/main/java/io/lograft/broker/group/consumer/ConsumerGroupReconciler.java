@@ -22,11 +22,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Moves the members of a consumer group towards their target assignments (KIP-848), and writes the records for that.
- * {@link MemberAssignmentState} has the states of a member, and {@link MemberReconciliationRules} computes each step.
+ * Moves the members of a consumer group towards their target assignments (KIP-848), and appends the changes to the
+ * group coordinator's log. {@link MemberAssignmentState} lists the states of a member, and
+ * {@link MemberReconciliationRules} computes each step.
  *
- * <p>A member is reconciled only when it can get the result: on its heartbeat, or at once while a heartbeat is pending.
- * A static member that has left temporarily is reconciled at once too, because it reads nothing.
+ * <p>A member's assignment changes only when the member can be notified: when its heartbeat arrives, or while the
+ * coordinator is holding back a heartbeat response. A static member that has left temporarily consumes nothing, so its
+ * assignment changes at once.
  */
 final class ConsumerGroupReconciler {
     private static final int HEARTBEAT_MS_MAX = 3_000;

@@ -11,8 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The in-memory state of a KIP-848 consumer group member: its session and revocation deadlines, and its pending
- * heartbeat. It is lost when the coordinator changes.
+ * The group coordinator's in-memory state for one member of a KIP-848 consumer group: when the session expires, by when
+ * the member must give up revoked partitions, and the heartbeat that awaits a response. This state is lost when another
+ * broker becomes the coordinator.
  */
 final class ConsumerMemberSession {
     private static final int CHALLENGERS_MAX = 100;

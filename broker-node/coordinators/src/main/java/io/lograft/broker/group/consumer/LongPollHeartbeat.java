@@ -4,9 +4,10 @@ import io.lograft.model.PartitionId;
 import java.util.Set;
 
 /**
- * A consumer group heartbeat whose response is held until the member's epoch or assignment changes, or the wait ends.
+ * A consumer group heartbeat whose response the coordinator delays until the member's epoch or assignment changes, or a
+ * timeout expires.
  *
- * @param response the response as it was when the wait began
+ * @param response the member's epoch and assignment when the delay began, kept to detect a change
  */
 record LongPollHeartbeat(long requestId, long endsAtMs, Response response) {
 

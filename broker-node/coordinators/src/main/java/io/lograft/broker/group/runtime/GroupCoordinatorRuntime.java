@@ -25,7 +25,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Runs the group coordinator shards of this broker, and routes requests and metadata changes to them. Thread-safe. */
+/**
+ * Runs this broker's group coordinators, one for each {@code __consumer_offsets} partition that the broker leads. It
+ * routes requests and metadata changes to these coordinators. Thread-safe.
+ */
 public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watcher {
     private final CoordinatorRuntime<GroupCoordinatorCore, GroupRequest, GroupReply> runtime;
     private final Supplier<ClusterImage> image;

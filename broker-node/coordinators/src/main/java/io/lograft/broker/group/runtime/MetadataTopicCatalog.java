@@ -16,8 +16,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * Implements the group coordinator's {@code GroupCoordinatorTopicView} on a metadata image. Immutable, except that
- * leader epochs are current and the list of names is built lazily.
+ * Gives the group coordinator the topics and partitions of one snapshot of the cluster metadata. Only leader epochs
+ * come from the newest metadata, because an election creates no new instance. The list of topic names is built on first
+ * use; all other fields are immutable.
  */
 final class MetadataTopicCatalog implements GroupCoordinatorTopicView {
     private final ClusterImage image;

@@ -8,13 +8,18 @@ import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
- * Tracks which pages (fixed offset ranges) of a queue partition's delivery state are not persisted yet. Changes are
- * numbered, so that a response, or the next delivery for a record key, can wait until a given change is written.
+ * Tracks which parts of a queue (share group) partition's delivery state are not persisted yet. That state is stored as
+ * a header and pages, each page covering a fixed offset range. Changes are numbered, so that a response, or the next
+ * delivery for a record key, can wait until a given change is persisted.
  *
- * <p>Pages changed by scanning the log for new records are valid only together with each other and the state's header.
- * So they all go into the next write, and scanning stops while there are many. A page changed only by a settlement,
- * such as a worker's acknowledgement, is independent and may be left for a later write. These two rules bound the size
- * of a write.
+ * <p>Two rules bound the size of one write:
+ *
+ * <ul>
+ *   <li>Pages change when the queue scans the log for new records. Such pages are valid only if written together with
+ *       each other and the header, so all go into the next write. Scanning therefore pauses while many are unwritten.
+ *   <li>Pages also change when a record is acknowledged, retried, rejected or released. A page with only such changes
+ *       is independent, and may be left for a later write.
+ * </ul>
  */
 final class QueueDirtyPageTracker {
     private static final int SCANNED_PAGES_MAX = 128;

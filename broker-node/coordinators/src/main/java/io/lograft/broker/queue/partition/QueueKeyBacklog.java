@@ -4,9 +4,11 @@ import io.lograft.broker.queue.QueueLeaseHolder;
 import java.util.PriorityQueue;
 
 /**
- * The unfinished records with one key (the key's lane) in a queue that delivers each key's records in order. Only a few
- * of these records are tracked in memory, and are called open. Any further ones are only counted, and the key is then
- * <i>behind</i> until the queue rereads them from the log (a refill).
+ * Tracks the unfinished records of one key, in a queue (share group) that delivers each key's records in order. The
+ * code also calls this the key's <i>lane</i>.
+ *
+ * <p>Only a few of these records, the <i>open</i> ones, are tracked in memory. The rest are counted and left in the
+ * log. While any are left there, the key is <i>behind</i>. Reading them from the log later is called a <i>refill</i>.
  */
 final class QueueKeyBacklog {
     static final long NOT_BEHIND = Long.MAX_VALUE;

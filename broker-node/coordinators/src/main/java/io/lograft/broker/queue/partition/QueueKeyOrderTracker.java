@@ -14,10 +14,16 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Enforces per-key ordering in a partition of a queue (share group). Of the unfinished records with one key, only the
- * one with the lowest offset can be READY for delivery. It is READY only while no worker holds a record with that key,
- * and the key's last acknowledgement is persisted. A record that its producer has delayed does not count until it is
- * due.
+ * Enforces per-key ordering in a partition of a queue (share group). A record is READY for delivery only if all of
+ * these are true:
+ *
+ * <ul>
+ *   <li>It has the lowest offset among the unfinished records with its key.
+ *   <li>No worker (share consumer) holds a record with that key.
+ *   <li>The last acknowledgement for that key is persisted.
+ * </ul>
+ *
+ * <p>A record that its producer has scheduled for later delivery is left out of the ordering until it is due.
  */
 final class QueueKeyOrderTracker {
     /** How many records of a key are open at most, delayed ones aside. */

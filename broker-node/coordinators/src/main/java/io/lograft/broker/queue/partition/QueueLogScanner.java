@@ -6,8 +6,10 @@ import io.lograft.broker.queue.QueueScanSettings;
 
 /**
  * Reads a partition's log for a queue (share group), and starts tracking ("opens") the records for delivery. The main
- * scan reads each batch once, in order. If the waiting records of a key were not all kept in memory, a second read (a
- * refill) finds them later. Each call does a bounded amount of work.
+ * scan reads each batch once, in order. Each call does a bounded amount of work.
+ *
+ * <p>In a queue that is ordered by key, a record waits for the earlier records with the same key. Only a limited number
+ * of these waiting records are kept in memory. A second read of the log (a refill) finds the rest later.
  */
 final class QueueLogScanner {
     /** Records and batches that one call looks at, apart from the rest of the last batch. */

@@ -33,12 +33,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The state machine of one queue partition at its leader, like Kafka's {@code SharePartition}. It decides which worker
- * (share consumer) gets which record, and what is persisted.
+ * The state machine of one partition of a queue (share group) at the partition's leader, like Kafka's
+ * {@code SharePartition}. It decides which worker (share consumer) gets which record, and what is persisted.
  *
- * <p>Whenever time has advanced, the caller must call {@link #tick} before any other method. After its calls, the
- * caller collects the I/O to perform: a {@link #beginWrite state write} if one is due, and the {@link #nextDeadLetters
- * dead letters}. Pure, and owned by one thread.
+ * <p>Does no I/O and reads no clock. Whenever time has advanced, the caller must call {@link #tick} before any other
+ * method. The caller also does the writing: it takes the state to persist from {@link #beginWrite} when a write is due,
+ * and the records for the dead-letter topic from {@link #nextDeadLetters}. Owned by one thread.
  */
 public final class QueuePartition {
     private static final int WRITE_BYTES = 1 << 20;

@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Selects the records that a partition of a queue (share group) leases to a worker in one {@link QueueLeaseGrant},
- * lowest offset first.
+ * Selects the records that a partition of a queue (share group) delivers together to one worker (share consumer),
+ * lowest offset first. The result is a {@link QueueLeaseGrant}.
  *
- * <p>A record that crashes its worker also fails the records leased with it. So once a record has used half of its
- * delivery attempts, each further attempt halves the size of its grant, and on the last attempt it is delivered alone.
- * If the attempt before the last ended with the loss of a worker, a worker that can process several grants at once gets
- * the last attempt only while idle. See {@link WorkerIsolation}.
+ * <p>A record that crashes its worker also fails the records delivered with it. So once a record has used half of its
+ * delivery attempts, each further attempt delivers it in a set half as large. The last attempt delivers it alone.
+ *
+ * <p>Some workers process several deliveries at once. If a record's previous worker was lost, such a worker must be
+ * idle to get the record's last attempt. See {@link WorkerIsolation}.
  */
 final class QueueRecordSelector {
     private final QueuePartitionLogView log;

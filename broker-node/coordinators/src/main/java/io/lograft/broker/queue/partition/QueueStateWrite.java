@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * One atomic write of a queue partition's state to {@code __share_group_state}.
+ * One atomic write to {@code __share_group_state}, with the state of a queue (share group) on one partition.
  *
- * @param pages the encoded delivery states of unfinished records, in chunks keyed by page number; an empty page means
- *     that all its records are finished
- * @param redriven how far each dead-letter partition has been offered for delivery again
- * @param change the number of the last state change that this write persists, along with all earlier ones
+ * @param pages the encoded delivery states of unfinished records, split into numbered pages. An empty page means that
+ *     all its records are finished
+ * @param redriven for each partition of the dead-letter topic, the position up to which its records have been offered
+ *     to the queue's consumers again
+ * @param change the sequence number of the newest state change that this write persists, along with all earlier changes
  */
 public record QueueStateWrite(
         QueueStateHeader head,

@@ -13,20 +13,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state machine for one call of a redrive, which offers all dead-lettered records of a queue to its workers again.
- * For each partition of the dead-letter topic it repeats these steps, up to the end offset seen at the first read:
+ * The state machine for one request of a redrive, which offers all dead-lettered records of a queue (share group) to
+ * its consumers again. The redrive's progress is stored as a position in each partition of the dead-letter topic. For
+ * each such partition it repeats these steps, up to the end offset seen at the first read:
  *
  * <ol>
- *   <li>Read some dead letters from the stored redrive position on.
- *   <li>Find their source topics, and offer each dead letter to its source partition, which records the acceptance.
+ *   <li>Read some dead letters, starting at the stored position.
+ *   <li>Offer each dead letter to the partition that it came from (its source), which records that it has accepted it.
  *   <li>Store the new position.
  * </ol>
  *
- * <p>The position moves last, so a crash loses no dead letter. The source partitions deduplicate dead letters, so
- * neither a crash nor a concurrent redrive repeats one. That requires each partition to get them in order.
+ * <p>The position is stored last, so a crash loses no dead letter. A source ignores dead letters that it has already
+ * accepted, so neither a crash nor a concurrent redrive repeats one. This works only if each source gets its dead
+ * letters in order.
  *
- * <p>The position stays before a dead letter whose source topic is deleted but restorable. Later ones of other topics
- * are still offered.
+ * <p>If a dead letter's source topic is deleted but can be restored, the stored position does not move past that dead
+ * letter, so a later redrive finds it. Later dead letters of other topics are still offered.
  */
 public final class DeadLetterRedrive implements RedriveProcedure {
     /** After this time a call ends with its next stored step, and its client calls again. */

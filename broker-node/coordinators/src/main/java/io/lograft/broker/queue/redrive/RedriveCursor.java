@@ -7,13 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The position in the dead-letter topic at which the next request of a redrive continues. A redrive offers a queue's
- * dead letters to its workers again. Losing the cursor is harmless, because a new redrive begins at the stored
- * positions.
+ * Marks how far a redrive has read a dead-letter topic. A redrive offers the dead-lettered records of a queue (share
+ * group) to its consumers again. It may take several requests, and each continues at the cursor that the previous one
+ * returned. Losing the cursor is harmless, because the brokers also store the progress, and a new redrive begins there.
  *
- * @param next the next dead letter to read; empty if the redrive has not begun this partition
- * @param endOffset where the redrive of this partition stops; -1 if it has not begun
- * @param waiting the deleted topics whose dead letters in this partition were postponed
+ * @param next the next dead letter to read; empty if the redrive has not begun {@code deadLetterPartition}
+ * @param endOffset where the redrive of that partition stops; -1 if it has not begun
+ * @param waiting the source topics whose dead letters in that partition were postponed, because the topics are deleted
+ *     but may be restored
  */
 public record RedriveCursor(
         PartitionId deadLetterPartition, Optional<DeadLetterPosition> next, long endOffset, Set<TopicId> waiting) {

@@ -18,11 +18,11 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes a queue partition's failed records to the dead-letter topic, one batch at a time. While that fails, the
- * records stay in the queue. A value is never dropped to make a dead letter fit, because it would look like a
- * tombstone.
+ * Writes the records that a queue (share group) has failed to process from one partition to the dead-letter topic, one
+ * batch at a time. The records stay in the queue until the write succeeds. A record that is too large is never
+ * shortened by dropping its value, because the result would look like a tombstone.
  *
- * <p>Owned by: the queue's loop.
+ * <p>Owned by: the queue's event loop.
  */
 final class DeadLetterWriter {
     private static final int LETTERS_MAX = 256;

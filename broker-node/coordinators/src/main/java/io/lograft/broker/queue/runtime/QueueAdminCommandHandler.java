@@ -16,10 +16,11 @@ import io.lograft.proto.v1.QueueReset;
 import java.util.function.Consumer;
 
 /**
- * Runs an admin command for a queue partition at its leader. Resets and deletions pass through here too, so that the
- * leader drops its loaded state.
+ * Runs an admin operation, such as describe, reset or delete, for one partition of a queue (share group), on the
+ * partition's leader. Resets and deletions replace the queue's stored state. They too run on the leader, so that it
+ * drops its in-memory copy of that state.
  *
- * <p>Owned by: the queue's loop.
+ * <p>Owned by: the queue's event loop.
  */
 final class QueueAdminCommandHandler {
     private final QueueScheduler queue;

@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Deletes a queue's persisted state. This includes the state for deleted topics, which would otherwise return when such
- * a topic is restored. The queue's list of topic names is removed last, so that a failed deletion can be retried.
- * Thread-safe.
+ * Deletes the persisted state of a queue (share group). This includes its state for deleted topics, which would
+ * otherwise return when such a topic is restored. The stored list of the queue's topics is removed last, because the
+ * retry of a failed deletion needs that list. Thread-safe.
  */
 record QueueDeletion(QueueContext context, String queue) {
     private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();

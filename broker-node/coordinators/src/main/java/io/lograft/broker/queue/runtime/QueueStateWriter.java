@@ -15,11 +15,13 @@ import java.util.Deque;
 import java.util.function.BiConsumer;
 
 /**
- * Persists a queue partition's changes to the state store, one write at a time, and holds the responses that depend on
- * them. A write with an unknown outcome is resent unchanged.
+ * Persists the state changes of a queue (share group) on one partition to {@code __share_group_state}, one write at a
+ * time. Responses to consumers wait here until the changes that they confirm are stored. A write with an unknown
+ * outcome is resent unchanged.
  *
- * <p>An accepted write also proves leadership: no later leader had loaded the state when the write began. Without a
- * recent proof, a paused or isolated leader would hand out records that its successor has finished.
+ * <p>Writes are rejected once a newer partition leader has loaded the state. So an accepted write proves that no
+ * successor had taken over when the write began. The leader needs a recent proof to hand out records. Otherwise a
+ * paused or isolated leader would deliver records that were already finished under its successor.
  *
  * <p>Owned by: the queue's loop.
  */

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A queue worker's session on this broker. It passes the worker's calls to the queue's loop. Thread-safe. */
+/**
+ * The broker's side of a session with one worker, which is a consumer of a queue (share group). It runs the worker's
+ * requests, such as acquiring and acknowledging records, on the queue's event loop. Thread-safe.
+ */
 final class QueueWorkerSession extends QueueLeaseHolder implements BrokerQueueWorkerSession {
     private final QueueContext context;
     private final String queueName;

@@ -6,11 +6,12 @@ import io.lograft.model.PartitionId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and commits the offsets of the consumer group {@code QUEUE.redrive}. They record how far a queue's dead letters
- * have been redriven, that is, offered to the workers again.
+ * Reads and commits the progress of a redrive, which offers the dead letters of a queue (share group) to its consumers
+ * again. The progress is stored as the offsets of the consumer group {@code QUEUE.redrive}.
  *
- * <p>A redrive run by a client keeps its position in this group. A redrive run by a broker honours the group's position
- * and also commits to the group, so that mirrors copy the position too. The returned futures never fail.
+ * <p>Either a client or a broker can run a redrive. A client keeps its progress in that group. A broker honours the
+ * group's offsets, and commits its own progress there too, so that mirrors copy the progress to other clusters along
+ * with the other group offsets. The returned futures never fail.
  */
 public interface RedriveGroupOffsetStore {
     /** Returns {@link RedriveEvent.Positions} with only the group's offsets, or a failure. */

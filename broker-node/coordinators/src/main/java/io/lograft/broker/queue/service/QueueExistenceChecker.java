@@ -10,11 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Checks whether a queue exists, which only the group coordinator for that name knows. Thread-safe.
+ * Checks whether a queue (share group) exists, which only the group coordinator for the queue's name knows.
+ * Thread-safe.
  *
- * @param coordinator finds that broker
- * @param check runs on that broker, and never completes exceptionally. It yields no failure for a queue, UNKNOWN_GROUP
- *     for an unused name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group
+ * @param coordinator finds the broker that is the group coordinator for a name
+ * @param check looks a name up, and must run on the coordinator's broker. Its future never fails. The result is empty
+ *     for a queue, UNKNOWN_GROUP for an unused name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group
  */
 public record QueueExistenceChecker(
         Function<String, LeaderLookupResult> coordinator,

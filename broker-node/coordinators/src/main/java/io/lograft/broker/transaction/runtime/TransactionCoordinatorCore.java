@@ -24,9 +24,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Adapts {@link TransactionShard}, the pure state machine for one partition of the transaction state topic, to the
- * coordinator runtime. It encodes the state machine's records and carries out its effects. Owned by: the event loop
- * that runs the state machine.
+ * Lets the generic {@code CoordinatorRuntime} run a transaction coordinator. It wraps a {@link TransactionShard}, the
+ * state machine for one partition of {@code __transaction_state}, which does no I/O itself. This class carries out the
+ * state machine's decisions: it encodes and appends records, and sends replies and transaction markers. Owned by: the
+ * event loop that runs the state machine.
  */
 public final class TransactionCoordinatorCore implements CoordinatorCore<TransactionRequest, TransactionReply> {
     /** How the runtime routes and refuses the requests of transactions. */

@@ -37,7 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the transaction coordinator shards of this broker, and routes requests to those on other brokers. Thread-safe.
+ * Runs a transaction coordinator for each partition of {@code __transaction_state} that this broker leads. It also
+ * routes requests to the transaction coordinators on other brokers. Thread-safe.
  */
 public final class TransactionCoordinatorRuntime {
     private final Cluster cluster;

@@ -20,10 +20,11 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
 /**
- * The server side of one SASL GSSAPI (Kerberos) exchange, as in RFC 4752, using the JDK.
+ * The broker's side of one SASL GSSAPI (Kerberos) authentication, as in RFC 4752, using the JDK.
  *
- * <p>The client sends its ticket, an empty message, and its choice of protection. The Kafka protocol wraps no later
- * traffic, so only authentication is offered. The steps run in order on the broker's worker thread for password checks.
+ * <p>The client sends three messages: its ticket, an empty message, and its choice of whether SASL signs or encrypts
+ * later traffic. The Kafka protocol does neither, so the broker offers only authentication. The messages are handled in
+ * order, on the worker thread that also checks passwords.
  */
 final class KerberosExchange implements SaslExchange {
     private final KerberosAcceptor kerberos;

@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * The server side of one SASL SCRAM exchange, as in RFC 5802, without channel binding. An unknown user fails at the
- * same step as a wrong password. Pure.
+ * same step as a wrong password. Does no I/O.
  */
 final class ScramExchange implements SaslExchange {
     private static final Pattern FIRST =

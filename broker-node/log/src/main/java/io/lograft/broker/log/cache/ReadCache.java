@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
  * Caches batches read from segment files, so that their readers share one disk read and one verification. The batches
  * are stored in off-heap blocks, which sockets send without copying.
  *
- * <p>Nothing is ever invalidated. Instead, the cache key includes an <i>origin</i>, a token by which the reader
- * identifies the data that it reads. A reader must use a new origin once the same offsets may hold other bytes. Unused
- * entries are eventually overwritten.
+ * <p>Nothing is ever invalidated. Instead, the cache key is an offset plus an <i>origin</i>: any object that the reader
+ * chooses to stand for the current version of the data. Once the bytes at an offset may have changed, the reader must
+ * pass a new origin. The old entries are then no longer found, and are eventually overwritten.
  *
  * <p>The least recently used block is overwritten first, but never while a reader pins it with a {@link Loan}. If all
  * blocks are pinned, a read allocates heap memory, so no reader waits for another. Thread-safe.

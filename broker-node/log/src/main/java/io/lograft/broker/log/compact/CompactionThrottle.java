@@ -1,6 +1,9 @@
 package io.lograft.broker.log.compact;
 
-/** Limits the bytes per second that compaction reads and writes. Pure; not thread-safe. */
+/**
+ * Limits the bytes per second that log compaction reads and writes, by computing how long the caller must pause. Does
+ * no I/O. Not thread-safe.
+ */
 public final class CompactionThrottle {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     /** An idle time earns credit for at most this long. */

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file system interface for one directory tree on one disk. Paths are relative to its root, with {@code /} between
- * names; the empty path is the root itself.
+ * The interface through which log storage accesses one directory tree on one disk. Paths are relative to the tree's
+ * root, with {@code /} between names; the empty path is the root itself.
  *
- * <p>After a power failure, a file has its bytes up to the last {@link LogFile#force}. A directory has its created,
- * renamed and deleted names up to its last {@link #syncDirectory}. A rename replaces the target atomically. All methods
- * may be called from any thread. A full disk is reported as {@link DiskFullException}, and any other failure as another
- * {@link IOException}.
+ * <p>A write is sure to survive a power failure only after {@link LogFile#force}. The creation, renaming or deletion of
+ * a file is sure to survive only after {@link #syncDirectory}. A rename replaces the target atomically.
+ *
+ * <p>All methods may be called from any thread. A full disk is reported as {@link DiskFullException}, and any other
+ * failure as another {@link IOException}.
  */
 public interface FileStore {
 

@@ -15,8 +15,11 @@ import java.util.Set;
 
 /**
  * Holds the write-ahead journals of one log directory: the journal that this process writes, and any that crashed
- * processes have left. A journal lets the directory's partitions share one fsync. It is kept while a segment's marker
- * file ({@link JournaledSegmentMark}) refers to it. Thread-safe.
+ * processes have left. A journal is a file that also receives the batches of the directory's partitions, so that they
+ * share one fsync.
+ *
+ * <p>A segment that relies on a journal for crash recovery names that journal in a marker file
+ * ({@link JournaledSegmentMark}). A journal is kept as long as any marker file names it. Thread-safe.
  */
 public final class DirectoryJournals {
     /** On a small disk, the journal takes at most this part. */

@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The blocks found in a write-ahead journal's file, for a recovery or a dump. Their entries stay in the file, because
- * there may be millions. Immutable.
+ * The result of scanning a log directory's write-ahead journal, for a recovery or a dump. The journal is written in
+ * blocks, whose entries hold record batches. Only each block's header and position are kept in memory, because there
+ * may be millions of entries. Immutable.
  *
- * <p>A block is written only after the previous one is durable, so only the newest can be torn. The newest intact block
- * names the oldest one that is still needed. If a needed block is missing, the journal is damaged.
+ * <p>A block is written only after the previous one is durable, so a crash can leave only the newest half written. The
+ * newest intact block names the oldest block that recovery still needs. If a needed block is missing, the journal is
+ * damaged.
  *
  * @param blocks the needed blocks, oldest first
- * @param damage empty for an intact journal
+ * @param damage a description of the damage; empty for an intact journal
  */
 public record JournalContents(JournalId id, List<Block> blocks, Optional<String> damage) {
     /** A whole block, and where it begins in the file. */

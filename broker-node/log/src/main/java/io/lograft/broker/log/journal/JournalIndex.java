@@ -11,9 +11,9 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * Indexes the entries of the write-ahead journal by log segment ({@link JournaledSegmentMark}), so that they can be
- * replayed after a crash. It keeps only each entry's file position, which takes 4 bytes of heap, whereas the entry
- * itself has more than 100 bytes. Immutable.
+ * Indexes the entries of a log directory's write-ahead journal by log segment, so that each segment's entries can be
+ * replayed after a crash. A segment is identified by its marker file, a {@link JournaledSegmentMark}. To save heap, the
+ * index keeps only each entry's file position (4 bytes), and not the entry (over 100 bytes). Immutable.
  */
 public final class JournalIndex {
     /** Takes an entry with its batches. */

@@ -3,12 +3,12 @@ package io.lograft.broker.log.journal;
 import io.lograft.broker.invariant.Check;
 
 /**
- * Decides where the next block goes in a log directory's write-ahead journal. Pure.
+ * Decides where the next block goes in a log directory's write-ahead journal. Does no I/O.
  *
- * <p>The journal file has two halves, which are filled in turn. While one half is filled, the log segments with entries
- * in the other half are fsynced, which releases that half for reuse. A half is overwritten only after a durable block
- * has recorded its release. Otherwise crash recovery would mistake the overwritten blocks for damage. The last page of
- * each half is reserved for a block that records a release.
+ * <p>The journal file has two halves, which are filled in turn. While one half is being filled, the log segments with
+ * entries in the other half are fsynced, which releases that other half for reuse. A half is overwritten only after a
+ * durable block has recorded that the half is released. Otherwise crash recovery would mistake the overwritten blocks
+ * for damage. The last page of each half is reserved for a block that records a release.
  */
 final class JournalSpaceAllocator {
     /** What has to happen before a block can be written. */

@@ -8,11 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Marks a segment whose newest batches may be durable only in the write-ahead journal. The mark is an empty file in the
- * partition's directory, so only its name has to be durable.
+ * An empty file in a partition's directory that marks a segment whose newest batches may be durable only in the log
+ * directory's write-ahead journal. Because the file is empty, only its name has to be durable.
  *
- * <p>A journal entry is valid only while its mark exists, and no mark is reused. So a log invalidates all its entries
- * by fsyncing the segment and deleting the mark. Deleting a log deletes its mark too.
+ * <p>Each journal entry belongs to a mark, and is valid only while that mark exists. No mark is reused. So a
+ * partition's log invalidates all its journal entries by fsyncing the segment and deleting the mark. Deleting a log
+ * deletes its mark too.
  *
  * @param number distinguishes the marks of one journal
  */

@@ -10,8 +10,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Determines which logs are affected by the missing blocks of a damaged write-ahead journal. It is given the intact
- * blocks, oldest first.
+ * Determines which partition logs may have lost writes in a damaged write-ahead journal, the file through which the
+ * partitions of a log directory share one fsync. The caller adds the journal's intact blocks, oldest first. Gaps in
+ * their sequence numbers reveal the missing blocks.
  */
 final class MissingJournalBlockTracker {
     /** The marks that may have had entries in a missing block, and how far their logs reach at least. */

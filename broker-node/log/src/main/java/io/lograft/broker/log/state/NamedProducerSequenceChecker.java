@@ -7,22 +7,28 @@ import io.lograft.record.SentSequences;
 import java.util.Deque;
 
 /**
- * Checks the sequence numbers of a named producer's batch for duplicates and missing predecessors. A named producer has
- * a name chosen by the application, so that deduplication works across its restarts. Its sequences only rise, and may
- * have gaps. Several senders may use the name at once, if they send the same records in the same order.
+ * Checks whether a named producer's batch is new, a duplicate or out of order. A named producer has a name chosen by
+ * the application, so that deduplication works across its restarts. Several clients may use the name at once, if they
+ * send the same records in the same order. Sequence numbers only rise, but may have gaps, so each batch also declares
+ * the sequence that was sent before it: its predecessor.
  *
- * <p>A batch above all known sequences is new, unless it declares a predecessor that the log lacks. Accepting such a
- * batch would lose the predecessor permanently, because everything below the newest sequence counts as written. If the
- * producer is unknown, as after {@code producer.id.expiration.ms}, the sender must send the batch as its first, since
- * only the sender knows whether its earlier batches were acknowledged.
+ * <p>A batch above the newest sequence in the log is new. But it is refused if its predecessor is missing from the log.
+ * Otherwise the predecessor could never be written, because all lower sequences would count as written.
  *
- * <p>A batch entirely below the newest sequence is a duplicate. Its offsets are known if it ends where one of the
- * producer's cached batches ends, or lies within a cached batch without gaps. A batch that is partly new, or spans
- * several cached batches, is refused as out of order. The sender then splits it until each piece is new, a duplicate,
- * or a single skipped record that can no longer be written.
+ * <p>The partition may have forgotten the producer, as after {@code producer.id.expiration.ms}. It then accepts only a
+ * batch without a predecessor. The client must decide whether to resend the batch in that form, since only the client
+ * knows whether its earlier batches were acknowledged.
  *
- * <p>The log stores each batch's last sequence and record count. Only the leader that appended a batch knows its first
- * sequence. Pure.
+ * <p>A batch with no new sequence is a duplicate. Its offsets are looked up in a cache of the producer's latest
+ * batches. They are found if the duplicate ends where a cached batch ends, or lies within a cached batch that has no
+ * gaps.
+ *
+ * <p>A batch that is partly new, or spans several cached batches, is refused as out of order. The client then splits
+ * the batch until each piece is new, a duplicate, or a single record whose sequence was skipped and can no longer be
+ * written.
+ *
+ * <p>The log stores only each batch's last sequence and record count, so only the leader that appended a batch knows
+ * its first sequence. Does no I/O.
  */
 final class NamedProducerSequenceChecker {
     /** Stands for the offset of a duplicate that is no longer remembered. */

@@ -18,19 +18,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The state of a partition's idempotent producers, like Kafka's ProducerStateManager: each one's epoch and last five
- * batches, so that a retry is recognized (invariant R7). It is derived from the log, except for the local append times,
- * which serve only expiry. Pure; owned by the partition loop.
+ * The state of a partition's idempotent producers, like Kafka's ProducerStateManager: each producer's epoch and last
+ * five batches, so that a retry is recognized (invariant R7). The state is derived from the log, except for the local
+ * append times, which are used only for expiry. Does no I/O. Owned by: partition loop.
  *
- * <p>An unknown producer must start at sequence 0, or else gets UNKNOWN_PRODUCER and resends from its oldest
- * unacknowledged batch. That lets a producer continue after its state was dropped by {@code producer.id.expiration.ms}
- * or a topic deletion. Accepting any sequence at once would let a second batch overtake a lost first one. Named
- * producers, which use a fixed name to avoid duplicates across their restarts, have different rules; see
- * {@link NamedProducerSequenceChecker}.
+ * <p>An unknown producer's batch is accepted if it starts at sequence 0, or is the producer's oldest unacknowledged
+ * batch. Any other batch might overtake a lost earlier one, so it gets UNKNOWN_PRODUCER, and the producer resends from
+ * its oldest unacknowledged batch. That lets a producer continue after its state was dropped by
+ * {@code producer.id.expiration.ms} or a topic deletion. Named producers, which use a fixed name to avoid duplicates
+ * across their restarts, have different rules; see {@link NamedProducerSequenceChecker}.
  *
- * <p>For a transactional producer the state also has the number of the last transaction marker and the first offset of
- * the open transaction. Every marker in the log is applied, because the leader decides which are appended. A producer
- * with an open transaction never expires.
+ * <p>For a transactional producer the state also has the transaction number in its last commit or abort marker, and the
+ * first offset of its open transaction. Markers in the log are applied unchecked, because the leader checked them
+ * before appending. A producer with an open transaction never expires.
  */
 public final class ProducerStates {
     /** The number of batches that a producer may have in flight and retry. */

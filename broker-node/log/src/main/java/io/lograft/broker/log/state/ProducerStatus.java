@@ -1,15 +1,17 @@
 package io.lograft.broker.log.state;
 
 /**
- * A snapshot of one producer's state in a partition. An unknown field is {@link #NONE}.
+ * An immutable view of what a partition's log knows about one producer. An unknown field is {@link #NONE}.
  *
- * @param epoch the epoch of its last batch or marker
+ * @param epoch the producer epoch of the producer's last batch or transaction marker
  * @param lastSequence the last sequence in that epoch
- * @param timestampMs the timestamp of its last batch or marker; the local append time if it was loaded from a snapshot
- * @param markerNumber the transaction number in its last marker
- * @param openOffset the first offset of its open transaction; may be below the log start
- * @param openedMs the wall-clock time at which that transaction's first batch was appended here; later after a restart
- *     or a truncation
+ * @param timestampMs the timestamp of the last batch or marker; the local append time if the state was loaded from a
+ *     snapshot file
+ * @param markerNumber the number of the transaction that the last marker ended; the coordinator numbers each producer's
+ *     transactions
+ * @param openOffset the first offset of the producer's open transaction; may be below the log start
+ * @param openedMs the wall-clock time at which the open transaction's first batch was appended to this replica. After a
+ *     restart or a truncation, the value is later than the true time
  */
 public record ProducerStatus(
         long producerId,

@@ -7,8 +7,9 @@ import java.util.List;
  * The range of a partition's offsets that clients may read from remote storage, as committed in the cluster metadata.
  * The range may overlap the local log.
  *
- * @param manifestKey empty for {@link #NONE}
- * @param epochs the newest leader epochs of these offsets, ascending
+ * @param manifestKey the object key of the partition's manifest (its list of objects in remote storage); empty for
+ *     {@link #NONE}
+ * @param epochs the newest leader epochs in the range, each with its start offset, in ascending order
  */
 public record RemoteOffsetRange(
         String manifestKey, long startOffset, long endOffset, long maxTimestampMs, List<EpochStart> epochs) {

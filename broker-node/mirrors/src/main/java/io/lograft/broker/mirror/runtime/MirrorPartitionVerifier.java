@@ -23,8 +23,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Verifies a mirrored partition by comparing its records with the source's, at its leader and for a few seconds per
- * request. It skips what either side has deleted, and what is not copied yet. It blocks the request's thread.
+ * Verifies a mirrored partition by comparing its records with those in the source cluster. It skips records that either
+ * cluster has deleted, and records that are not copied yet.
+ *
+ * <p>The comparison runs on the broker that leads the copy, and blocks the request's thread. Each request compares for
+ * a few seconds, and returns the offset at which to continue.
  */
 record MirrorPartitionVerifier(MirrorContext context, VerifyMirrorRequest request) {
     private static final long WORK_MS = 5_000;

@@ -23,10 +23,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The status of a mirror and its partitions, collected from all live brokers.
+ * The status of a mirror (which copies topics from another cluster) and of its partitions, collected from all live
+ * brokers.
  *
- * @param partitions all partitions of its topics, in the order of their names
- * @param isCurrent true if every live broker has answered, from metadata at least as new as this broker's
+ * @param partitions all partitions of the mirrored topics, sorted by topic name and partition number
+ * @param isCurrent true if every live broker has responded, from metadata at least as new as this broker's
  */
 record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus, boolean isCurrent) {
 

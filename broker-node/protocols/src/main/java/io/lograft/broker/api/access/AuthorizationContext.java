@@ -17,9 +17,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * The authorization state of one gRPC call. An {@link RpcAccessRule} uses it to check permissions, and to respond for
- * the items of a request that are denied. Owned by: the call's network, authentication and timer events, which run one
- * at a time. The thread that sends a response may call {@link #transformResponse}.
+ * The authorization state of one gRPC call on the broker. The called method's {@link RpcAccessRule} uses this context
+ * to check the caller's permissions. If only some items of a request are denied, the context returns an error to the
+ * client for each of them.
+ *
+ * <p>Owned by: the call's network, authentication and timer callbacks, which run one at a time. In addition, the thread
+ * that sends a response may call {@link #transformResponse}.
  */
 final class AuthorizationContext<R> {
     private final Caller caller;

@@ -32,11 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps one gRPC call, and authorizes and throttles each request before the service sees it.
+ * Wraps one gRPC call in the broker, and authorizes and throttles each request before the service sees it.
  *
- * <p>A request waits here for authentication, for a new leader and for the quota. The service reads the next message
- * only after that wait, which gives backpressure. If there is no memory to hold a waiting request, it is served at once
- * ("on credit"), and the next request, or the end of the call, waits instead.
+ * <p>A request waits here until the client is authenticated, any new leader of the requested partitions is ready, and
+ * the client is within its quota. The service reads the next request only after that wait, which gives backpressure. If
+ * there is no memory to hold a throttled request, the request is served at once ("on credit"). The delay then applies
+ * to the next request, or to the end of the call.
  *
  * <p>Network, authentication and timer events run one at a time. Sending a response never overlaps with ending the
  * call.

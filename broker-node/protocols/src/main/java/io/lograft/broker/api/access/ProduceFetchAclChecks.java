@@ -30,8 +30,9 @@ import io.lograft.wire.WireBytes;
 import java.util.Optional;
 
 /**
- * Authorizes the gRPC calls that produce or consume records. An SDK stream is shared by many topics, so a denial there
- * fails only one batch or partition.
+ * Checks ACLs on the broker for the gRPC calls that produce or consume records. The client SDK carries many topics on
+ * one produce or fetch stream. So a denial on such a stream fails only the affected batch or partition, and the stream
+ * stays open.
  */
 final class ProduceFetchAclChecks {
     private static final int HEAD_BYTES = BatchHeader.PRODUCER_ID_POSITION + Long.BYTES;

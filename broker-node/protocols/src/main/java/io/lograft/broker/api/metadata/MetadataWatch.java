@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Streams metadata changes to one gRPC client. Sends the difference between the last image sent and the current one, so
- * a slow client skips images and nothing queues up.
+ * Streams cluster metadata changes from the broker to one gRPC client. Each message is the difference between the
+ * metadata last sent and the current metadata, so a slow client skips intermediate versions and no messages queue up.
  *
  * <p>Owned by: metadata loop.
  */

@@ -31,11 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one gRPC produce stream. Requests arrive on a network thread. Results arrive from other threads, are collected
- * under a lock, and are sent together after an event loop has run a round of tasks.
+ * Serves one client's gRPC produce stream on the broker. Requests arrive on a network thread. The results of their
+ * batches arrive from other threads, and are collected under a lock. When an event loop has finished a round of tasks,
+ * the collected results are sent in one response.
  *
- * <p>Reading pauses while a request is queued in the {@link ProduceBacklogLimiter}, while too many bytes are in flight,
- * or while the client does not read its responses.
+ * <p>The broker stops reading from the stream while a request waits for admission by the {@link ProduceBacklogLimiter},
+ * while too many bytes are in flight, or while the client does not read its responses.
  */
 final class ProduceSession implements StreamObserver<ProduceRequest>, BufferedMessageSender {
     private static final Logger LOG = LoggerFactory.getLogger(ProduceSession.class);

@@ -11,10 +11,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Detects partitions that have stopped committing produced batches, so that they do not hold up writes to other
- * partitions. A stalled partition's pending batches stop counting against the {@link ProduceBacklogLimiter} and their
- * producers' gRPC streams, and count against a separate memory budget for waiting requests instead. The batches of a
- * partition that is only slow still count as backlog, which slows its producers down. Thread-safe.
+ * Detects partitions that have stopped committing produced batches, so that these partitions do not hold up writes to
+ * others.
+ *
+ * <p>A batch that waits for its commit normally counts against the in-flight limits of the broker
+ * ({@link ProduceBacklogLimiter}) and of its producer's gRPC stream. A stalled partition's batches are moved to a
+ * separate memory budget, the one for waiting requests. The batches of a partition that is only slow are not moved, so
+ * its producers are slowed down. Thread-safe.
  */
 final class StalledPartitionTracker {
     /** A partition is stalled after this many consecutive ticks with pending batches and no commit. */

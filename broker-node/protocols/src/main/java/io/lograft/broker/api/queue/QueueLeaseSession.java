@@ -30,11 +30,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves the gRPC stream on which a queue worker (share consumer) acquires and acknowledges records.
+ * Serves the broker's end of the gRPC stream on which a queue worker (share consumer) acquires and acknowledges
+ * records.
  *
- * <p>When the worker announces room for more records (credit), the session tries to acquire them at once, and waits for
- * new records only if it gets none. Everything except the gRPC callbacks runs on the session's event loop, which owns
- * the state. The output of one loop iteration goes into one response.
+ * <p>The worker announces how many more records it has room for (its credit). The handler tries to acquire that many
+ * immediately, and waits for new records only if it gets none. Everything except the gRPC callbacks runs on one event
+ * loop, which owns the state. The output of one loop iteration goes into one response.
  */
 final class QueueLeaseSession implements StreamObserver<LeaseRecordsRequest> {
     private static final int BYTES_DEFAULT = 1 << 20;

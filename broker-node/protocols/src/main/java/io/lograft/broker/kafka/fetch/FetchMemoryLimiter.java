@@ -4,11 +4,12 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 
 /**
- * Limits the memory of the records that Kafka fetches have read but not yet sent.
+ * Limits the broker memory that holds records which were read for Kafka fetch responses, but are not sent yet. Each
+ * user (principal) may hold only a share of this memory.
  *
- * <p>A consumer may leave a response unread for minutes. So the more of its memory share a user holds, the smaller its
- * responses become, which leaves room for that user's other consumers. A user that has exhausted its share gets no
- * records, while other users continue. Thread-safe.
+ * <p>A consumer may leave a response unread for minutes. So the more memory a user holds, the smaller that user's
+ * responses become, which leaves room for the user's other consumers. A user whose share is exhausted gets no records,
+ * while other users continue. Thread-safe.
  */
 public final class FetchMemoryLimiter {
     private static final int RESPONSE_BYTES_MAX = 8 << 20;

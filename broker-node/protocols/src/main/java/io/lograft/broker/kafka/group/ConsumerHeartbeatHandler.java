@@ -32,7 +32,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assign
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Handles Kafka's ConsumerGroupHeartbeat request, for groups whose partitions the coordinator assigns (KIP-848). */
+/**
+ * Serves ConsumerGroupHeartbeat (KIP-848) on the broker's Kafka listener. It converts the request, passes it to the
+ * group coordinator, and converts the result to Kafka's response.
+ */
 public final class ConsumerHeartbeatHandler implements KafkaRequestHandler {
     private final KafkaMetadataView cluster;
     private final GroupCoordinatorService groups;

@@ -5,10 +5,12 @@ import java.util.SequencedSet;
 import java.util.UUID;
 
 /**
- * Tracks the group member ids that were issued with MEMBER_ID_REQUIRED and have not joined yet (KIP-394).
+ * Tracks the group member ids that the broker has issued with MEMBER_ID_REQUIRED, and with which no consumer has joined
+ * yet (KIP-394).
  *
- * <p>A consumer that closes while its join is waiting can leave only if it has an id. Without one it would hold
- * partitions until its session expires. Thread-safe.
+ * <p>A consumer gets its id before joining, so that it can leave the group if it closes while its JoinGroup request is
+ * waiting. Otherwise the closed consumer would be assigned partitions, and hold them until its session expires.
+ * Thread-safe.
  */
 final class PendingMemberIds {
     /** Clients rejoin at once. A client whose id was evicted is an unknown member, and requests a new id. */

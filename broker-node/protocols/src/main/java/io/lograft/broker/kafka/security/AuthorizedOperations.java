@@ -32,9 +32,9 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Adds the caller's authorized operations to Kafka's descriptions of the cluster, topics and groups (KIP-430). User
- * interfaces use them to decide which actions to offer. These ACL checks are not written to the audit log, like the
- * checks that filter list responses.
+ * Adds the operations that the caller is authorized for to the Kafka responses that describe the cluster, topics and
+ * groups (KIP-430). User interfaces use these operations to decide which actions to offer. Neither these ACL checks nor
+ * the ones that filter list responses are written to the audit log.
  */
 public final class AuthorizedOperations {
     private static final List<AclOperation> OF_CLUSTER =

@@ -41,8 +41,8 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Handles the Kafka requests that describe, alter and delete the start offsets of share groups. They arrive at the
- * group's coordinator, which forwards each command to the partition's leader.
+ * Handles the Kafka requests that describe, alter and delete the start offsets of share groups. Such a request arrives
+ * at the group's coordinator, which forwards the operation for each partition to that partition's leader.
  */
 public final class ShareOffsetHandlers {
     /** The first version whose descriptions have the lag (KIP-1226). */

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The share session (KIP-932) of one share group member: the partitions that it fetches from this broker, and the queue
- * worker that holds its records. Thread-safe, because a client may use a session over a second connection.
+ * The share session (KIP-932) of one share group member. It has the partitions that the member fetches from this
+ * broker, and the {@code BrokerQueueWorkerSession} that holds the member's acquired records. Thread-safe, because a
+ * client may use a share session over a second connection.
  */
 final class ShareSession {
     private final BrokerQueueWorkerSession worker;

@@ -19,7 +19,10 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** Builds one Kafka fetch request to a mirror's source cluster, and interprets the response. Pure. */
+/**
+ * Builds one Kafka fetch request to the cluster that a mirror copies, and converts the response to a result for each
+ * partition. Does no I/O.
+ */
 final class MirrorFetchRequest extends AbstractRequest.Builder<FetchRequest> {
     private static final short LAST_WITH_NAMES = 12;
     private static final short FIRST_WITH_LAST_EPOCH = 12;

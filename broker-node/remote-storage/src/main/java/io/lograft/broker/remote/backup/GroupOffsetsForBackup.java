@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The committed offsets of all groups or queues in one partition of an internal topic, as its leader reports them for a
- * backup.
+ * The committed offsets of all consumer groups or queues (share groups) in one partition of a coordinator's internal
+ * topic, as that partition's leader reports them for a backup.
  *
- * @param outputs each group's transactional output topics, or each queue's dead-letter topics. Only the legacy backup
- *     format, which has no cluster-wide restore points, uses them
+ * @param outputs the topics that each group writes to in transactions, or each queue's dead-letter topics. Only the
+ *     legacy backup format needs these topics, because it has no cluster-wide snapshots of all offsets (restore points)
  * @param pending the transactions whose offsets are not among {@code offsets} yet
  */
 public record GroupOffsetsForBackup(

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /**
- * Writes backups of the cluster metadata to remote storage. As a {@code ClusterTask}, it runs on one broker for the
- * whole cluster. Owned by: the loop of its {@code BackupContext}.
+ * Writes backups of the cluster metadata to remote storage. It is a {@code ClusterTask}: a background job that one
+ * broker runs for the whole cluster. Owned by: the event loop that runs backups, given by {@code BackupContext}.
  */
 public final class MetadataBackupWriter implements ClusterStateBackupStep, ClusterTask {
     private static final long TICK_MS = 2_000;

@@ -13,11 +13,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Writes backups of the schema registry to remote storage, on the one broker that is in charge of this task.
+ * Writes backups of the schema registry to remote storage. One broker at a time is in charge of this task.
  *
- * <p>Backups are ordered by metadata log index, so a backup from a broker that is no longer in charge is never the
- * newest. But a broker with new metadata may have an old copy of the registry. So before it saves a backup, the broker
- * waits until its copy has every change that was acknowledged before that index.
+ * <p>Each backup is labelled with the metadata log index that its broker has reached, and the highest index counts as
+ * the newest. So a late backup from a broker that is no longer in charge is never the newest. But a broker with current
+ * metadata may have a stale copy of the registry. Before saving, the broker therefore waits until its copy has every
+ * schema change that was acknowledged before the metadata reached the backup's index.
  *
  * <p>Owned by: the event loop of the {@link BackupContext}. Any thread may call {@link #start} and {@link #overdueMs}.
  *

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds and holds the newest readable backup in one directory of the object store. It falls back to an older one if the
- * newest is damaged.
+ * The newest readable backup in one directory of the object store, with the methods that find it. The search skips
+ * damaged backups.
  *
- * @param timeMs when it was written; 0 if none is readable
- * @param notes sentences about the backups that could not be read
+ * @param timeMs when the backup was written; 0 if no backup is readable
+ * @param notes messages about the backups that could not be read
  */
 public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> notes) {
     private static final int LISTINGS_MAX = 5;

@@ -12,10 +12,10 @@ import java.util.TreeMap;
  * Lists a partition's objects in remote storage, with the information needed to recreate its topic. Immutable; each
  * change is written as a new manifest.
  *
- * @param generation the manifest's version number, which the metadata record that references it also has, if the quorum
- *     commits one
- * @param tombstonesNeededFrom for the backup of a compacted log: no uploaded record is deleted by a tombstone below
- *     this offset
+ * @param generation the manifest's version number. If the manifest is committed to the cluster metadata, the metadata
+ *     record has the same number
+ * @param tombstonesNeededFrom used when a compacted log is backed up: only tombstones at or above this offset can
+ *     delete a record that is already uploaded
  * @param entries data objects and pages (lists of data objects), in offset order and without gaps from the start offset
  *     to the end. The last entry is never a page
  */

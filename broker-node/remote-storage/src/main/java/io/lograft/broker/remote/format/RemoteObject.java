@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One entry of a partition's manifest, the list of its objects in remote storage. The entry describes either an object
- * with record batches, or a page: an object that lists several objects with batches.
+ * One entry of a partition's manifest, the list of its objects in remote storage. The entry describes either a data
+ * object or a page. A data object holds record batches, followed by an index and producer state. A page is an object
+ * that lists several data objects.
  *
  * @param baseOffset the end offset of the previous entry. The first batch of a partition may begin below this offset
- * @param sizeBytes the size of the batches, without the index and producer state that follow them; for a page, the
- *     total over its objects
- * @param indexBytes 0 for a page, as is {@code producerBytes}
+ * @param sizeBytes the size of the batches alone; for a page, the total over its data objects
+ * @param indexBytes the size of the index; 0 for a page
+ * @param producerBytes the size of the producer state; 0 for a page
  * @param maxTimestampMs the greatest timestamp of its records, -1 if there is none
  */
 public record RemoteObject(

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The index in a remote object's footer: the positions of its chunks of batches, and its aborted transactions.
- * Immutable.
+ * The index at the end of an object in remote storage. It lists the object's aborted transactions, and the byte
+ * position of each chunk (a group of record batches that is downloaded as a unit). Immutable.
  *
- * @param chunks ascending, without gaps; at least one
- * @param aborted every aborted transaction that overlaps the object, also if its marker lies in a later one. So a
- *     reader of committed records needs no other object
+ * @param chunks the chunks in ascending order, without gaps; at least one
+ * @param aborted every aborted transaction that overlaps the object, even if its abort marker is in a later object. So
+ *     a {@code read_committed} fetch needs no other object
  */
 public record RemoteObjectIndex(List<Chunk> chunks, List<AbortedTransaction> aborted) {
     /**

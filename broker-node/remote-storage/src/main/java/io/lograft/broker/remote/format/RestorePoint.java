@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The offsets at which all groups and queues resume after a cluster is restored. It is written only once remote storage
- * has every record that was acknowledged before these offsets were read.
+ * The backed-up offsets at which all consumer groups and queues (share groups) resume after a cluster is restored. The
+ * offsets are read first. The restore point is written only once every record acknowledged before that read is in
+ * remote storage.
  *
- * @param queues the start offsets of the queues (share groups), and how far each has redelivered its dead letters
+ * @param queues the start offsets of the queues, and how far each queue has redelivered its dead letters
  * @param ends the offset up to which each partition is known to be uploaded. Partitions without records or without
  *     uploads are left out
  */

@@ -12,10 +12,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Supplies the up-to-date cluster metadata that the {@link BucketVerifier} compares the bucket with. Blocking;
- * thread-safe.
+ * Supplies up-to-date cluster metadata to {@link BucketVerifier}, which checks the objects in remote storage against
+ * that metadata. Calls may block. Thread-safe.
  *
- * @param barrier completes once this broker's image has every change that was committed before the call
+ * @param barrier returns a future that completes once this broker's metadata image has every change committed before
+ *     the call
  */
 public record BucketVerifierMetadataView(Supplier<ClusterImage> image, Supplier<CompletableFuture<?>> barrier) {
     /**

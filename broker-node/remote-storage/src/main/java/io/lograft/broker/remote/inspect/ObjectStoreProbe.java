@@ -18,10 +18,11 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Runs one broker's write, read and delete steps of an {@link ObjectStoreAccessCheck}. Its test object has the key
+ * Tests whether this broker can use remote storage, by writing, reading and deleting a test object. This is one
+ * broker's part of an {@link ObjectStoreAccessCheck}. The test object has the key
  * {@code CLUSTER-ID/check/CHECK-ID/BROKER-ID}. Blocking; thread-safe.
  *
- * @param url empty if this broker has no store
+ * @param url the URL of the object store; empty if this broker has none
  */
 public record ObjectStoreProbe(BrokerId self, String url, AsyncObjectStore store, Clock clock) {
     private static final long REQUEST_SECONDS = 20;

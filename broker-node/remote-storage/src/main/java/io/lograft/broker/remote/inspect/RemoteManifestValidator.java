@@ -8,9 +8,9 @@ import io.lograft.metadata.command.RemoteExtent;
 import java.util.List;
 
 /**
- * Checks that a manifest, the list of a partition's objects in remote storage, agrees with the pages that hold parts of
- * that list, and with the cluster metadata's reference to the manifest. Each method throws at the first inconsistency.
- * Pure.
+ * Validates a manifest, the list of a partition's objects in remote storage. The manifest must agree with the cluster
+ * metadata's description of it. Parts of the list may be stored separately as pages, and each page must agree with its
+ * entry in the manifest. Each method throws at the first inconsistency. Does no I/O.
  */
 final class RemoteManifestValidator {
     private RemoteManifestValidator() {}

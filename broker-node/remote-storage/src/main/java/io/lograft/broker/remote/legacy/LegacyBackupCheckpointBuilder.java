@@ -22,9 +22,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Computes the checkpoints ({@link BackedUpGroupCheckpoints}) for a coordinator partition's next offset backup in the
- * legacy format, starting from the previous backup. A checkpoint pairs a group's offsets with the end offsets of the
- * topics that the group writes to. A restore can then pick offsets whose output has been uploaded. Pure.
+ * Computes the checkpoints ({@link BackedUpGroupCheckpoints}) for the next legacy-format backup of one
+ * {@code __consumer_offsets} partition, starting from those of the previous backup. Does no I/O.
+ *
+ * <p>Checkpoints are for consumer groups that write their results to output topics. Each checkpoint pairs a group's
+ * committed offsets with the end offsets of its output topics. A restore can then rewind the group to a point up to
+ * which all its results are in remote storage.
  *
  * @param ends the high watermarks of the output topics, read after the group offsets. Partitions that did not respond
  *     are missing

@@ -16,9 +16,10 @@ import java.util.TreeMap;
  * A backup of the offsets in one partition of {@code __consumer_offsets} or {@code __share_group_state}, in the format
  * before metadata version 7.
  *
- * @param stages the checkpoints of groups that write their results to other topics; empty before metadata version 6,
- *     when it was not known what the groups write to
- * @param leaderEpochs the leader epochs of the offsets' partitions at the time of the backup; stored only together with
+ * @param stages the offset history of each group that writes its results to other topics (a stage). A restore rewinds
+ *     such a group to offsets whose results have reached remote storage. Empty before metadata version 6, when the
+ *     groups' output topics were not known
+ * @param leaderEpochs the leader epoch of each consumed partition at the time of the backup; stored only together with
  *     {@code stages}
  */
 public record LegacyOffsetBackup(

@@ -14,15 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The backed-up offsets of all groups or of all queues, in the format before metadata version 7. It merges the newest
- * backup of each coordinator partition.
+ * The backed-up offsets of all consumer groups or of all queues (share groups), in the format before metadata version
+ * 7. It merges the newest backup of each partition of the coordinator's internal topic.
  *
- * @param stages the checkpoints of groups or queues that write their results to other topics, separately for each
- *     coordinator partition. A queue is spread over several such partitions
- * @param stagesOfOffsets the checkpoints that were saved together with an offset, by its group and partition
- * @param leaderEpochs the leader epoch of each offset's partition when it was saved, where that is known
+ * <p>A group or queue that writes to other topics is called a stage. Its backup includes a history of its offsets, so
+ * that a restore can rewind to offsets whose output has reached remote storage.
+ *
+ * @param stages the stages' offset histories. A queue is spread over several partitions of the internal topic, and has
+ *     a history for each
+ * @param stagesOfOffsets the history that was saved together with each offset, by group and consumed partition
+ * @param leaderEpochs for each offset, the consumed partition's leader epoch at the time of the backup, if known
  * @param timeMs when the newest backup was written; 0 if there is none
- * @param notes sentences about backups that could not be read
+ * @param notes messages about backups that could not be read
  */
 public record LegacyOffsetBackupSet(
         List<BackedUpGroupOffset> offsets,

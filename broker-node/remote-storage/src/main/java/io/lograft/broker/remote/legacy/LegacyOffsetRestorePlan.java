@@ -29,11 +29,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the offsets at which groups and queues resume when a cluster is restored without a restore point (a backup of
- * offsets that is consistent with the uploaded records). The legacy backups used instead save offsets far more often
- * than records are uploaded. A saved offset may therefore cover input whose output was never uploaded and is lost. Such
- * an offset is rewound where possible, so that the input is processed again. Otherwise the group is reported as at
- * risk. Pure.
+ * Chooses the offsets at which consumer groups and queues (share groups) resume when a cluster is restored from legacy
+ * offset backups. These backups are used if there is no restore point (an offset backup that is consistent with the
+ * records in remote storage).
+ *
+ * <p>Legacy backups save offsets far more often than records are uploaded. So if a group writes its results to other
+ * topics, its saved offset may be past records whose results were never uploaded, and are lost. Such an offset is
+ * rewound, so that the records are processed again. If that is impossible, the group is reported as at risk. Does no
+ * I/O.
  */
 public final class LegacyOffsetRestorePlan {
     private final ClusterImage saved;

@@ -4,9 +4,12 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 
 /**
- * Looks up the offset up to which a leader epoch's records survive a restore from remote storage. After a restore, the
- * partition grows past the offsets of the lost records, and before metadata version 7 it reuses them. So a group's
- * backed-up offset must be compared with this epoch end offset, never with the partition's current end.
+ * Looks up where a leader epoch's records end after a restore from remote storage, which loses the records that were
+ * not uploaded. A group's backed-up offset must be compared with this end offset, to see whether it points into the
+ * lost records.
+ *
+ * <p>The partition's current end would hide the loss, because new records move that end past the lost offsets. Before
+ * metadata version 7, new records even reuse the lost offsets.
  */
 public interface RestoreEpochEndOffsetLookup {
     /** Where the records of this leader epoch and the earlier ones end. */

@@ -18,13 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the consumer groups and queues that wrote to a deleted topic, in transactions or as dead letters. Their latest
- * output may be missing when the topic is restored from remote storage.
+ * Reports which applications may have lost output when a deleted topic is restored from remote storage, which may lack
+ * the topic's last records. It finds two kinds of writers: consumer groups that wrote to the topic in transactions, and
+ * queues that used it as their dead-letter topic.
  *
- * <p>These writers may still be running, so they are not rewound. They are only reported, if possible with the offsets
- * from which they would write the missing output again. Every writer that the backups name is reported, because no
- * backup is sure to have the latest offsets. The analysis is unnecessary for a sealed topic, which keeps its replicas
- * after deletion until all records are uploaded.
+ * <p>The writers may still be running, so their offsets are not reset. If possible, the report gives the input offsets
+ * from which each writer would produce the missing output again. The offset backups may be out of date and cannot prove
+ * that a writer lost nothing, so every writer found in them is reported.
+ *
+ * <p>The analysis is unnecessary if the topic was sealed, meaning that its replicas were kept after the deletion until
+ * all records were uploaded.
  *
  * @param image the cluster metadata before the restore
  */

@@ -28,11 +28,14 @@ import java.util.TreeSet;
 
 /**
  * Builds one restore point: a backup of all groups' offsets that is consistent with the records in remote storage. It
- * reads the committed offsets, then the high watermarks, and waits until the logs are uploaded up to those watermarks.
- * A client commits an input offset only after its output is acknowledged. So the output is below the watermarks, and no
- * restored offset skips input whose output was lost. Pure.
+ * collects the committed offsets, then the high watermarks, and waits until the logs are uploaded up to those
+ * watermarks. Does no I/O: the caller sends its queries to the brokers.
  *
- * <p>Offsets that were read stay valid however old they are, so a retry repeats only the queries without a response.
+ * <p>This order protects applications that read one topic and write results to another. Such an application commits an
+ * offset only after its results are acknowledged, so the results are below the watermarks, and get uploaded. A restored
+ * offset therefore never skips a record whose results were lost.
+ *
+ * <p>Collected offsets stay valid however old they are, so a retry repeats only the queries without a response.
  * Progress is not persisted: if this broker dies, the previous restore point still holds, and another broker starts a
  * new one.
  */

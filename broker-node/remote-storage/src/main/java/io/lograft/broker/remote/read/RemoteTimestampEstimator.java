@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates the timestamps of records in remote storage, to report lag in seconds. It uses only the manifests (lists of
- * a partition's remote objects) and manifest pages that are cached, and starts loading missing ones for a later
- * estimate. If a load fails, the estimate stays rough. The failure is not reported, because reads and uploads already
- * report store failures. Thread-safe.
+ * Estimates the timestamps of records in remote storage, to report lag in seconds. It interpolates between the
+ * timestamps in the partition's manifest (its list of remote objects). It uses only the cached parts of the manifest,
+ * and starts loading missing parts for a later estimate. If a load fails, the estimate stays rough. The failure is not
+ * reported, because reads and uploads already report failures of remote storage. Thread-safe.
  */
 final class RemoteTimestampEstimator {
     /** How long an estimate waits before it asks for a manifest or a page again. */

@@ -30,14 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prevents this cluster from damaging the remote data of another running cluster. Each cluster renews a
- * {@link BucketLeaseKey} in the bucket, and the store returned by {@link #guard} checks the leases first:
+ * Prevents this cluster from damaging another running cluster's data in a shared remote storage bucket. Each cluster
+ * shows that it is running by renewing a lease, a marker object with an expiry time ({@link BucketLeaseKey}).
+ * {@link #guard} wraps an object store with lease checks for two cases:
  *
  * <ul>
- *   <li>A cluster started from a copy of the brokers' files (a <i>twin</i>) has the same id, and so the same keys. A
- *       broker that finds a twin at startup writes nothing, and no broker deletes anything while one runs.
- *   <li>After a restore has taken over a former cluster's objects, they are kept while that cluster, or another one
- *       restored from it, has run within the deletion delay.
+ *   <li>A cluster started from a copy of the brokers' files (a <i>twin</i>) has the same cluster id, and so uses the
+ *       same object keys. A broker that finds a twin at startup writes nothing. No broker deletes anything while a twin
+ *       runs.
+ *   <li>A restored cluster takes over the objects of its source cluster. The source, and other clusters restored from
+ *       the source, may still need these objects. So the objects are kept until all those clusters have been down for
+ *       {@code remote.storage.delete.delay.ms}.
  * </ul>
  *
  * <p>Thread-safe.

@@ -31,16 +31,18 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Decides the next step in restoring a cluster from a backup. Progress is stored where the steps take effect: in the
- * metadata, and at the coordinators. So a new instance, on any broker, skips the finished steps and continues. Pure.
+ * Decides the next step in restoring a cluster from a backup. Finished steps show in the metadata and at the
+ * coordinators, so any broker can resume an interrupted restore. Does no I/O.
  *
  * <pre>
  * number ─▶ schemas ─▶ begin ─▶ settings ─▶ users and ACLs
  *        ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
  * </pre>
  *
- * <p>The first step claims a number for this restore. "Begin" and "finish" record the restore's state in the metadata.
- * The manifests (each partition's list of remote objects) are copied and adopted in batches.
+ * <p>The first step gives this restore a serial number, which determines how far offsets and schema ids skip ahead to
+ * avoid reuse. "Begin" and "finish" record the restore's state in the metadata. A manifest lists one partition's
+ * objects in remote storage. Manifests are copied in batches, and each batch is then recorded in the metadata
+ * ("adopted").
  */
 final class ClusterRestoreSteps {
     /** An interruption costs the work on so many partitions or groups at most. */

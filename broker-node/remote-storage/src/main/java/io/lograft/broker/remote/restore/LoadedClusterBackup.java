@@ -22,13 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The newest readable backups of one cluster's metadata, offsets and schemas, as loaded for a restore.
+ * The newest readable backups of one cluster's metadata, offsets and schemas, as loaded from remote storage for a
+ * restore. The offsets come from a restore point, which is one backup of the positions of all consumer groups and
+ * queues. If there is no restore point, they come from backups in a legacy format.
  *
- * @param groups the groups' offsets in the legacy backup format. Like {@code queues}, it is empty if there is a restore
- *     point, which holds the positions of all groups and queues
- * @param schemasClusterId the cluster that has saved the schemas. If the backed-up cluster has saved none yet, this is
- *     a cluster from which it was restored
- * @param notes sentences about backups that could not be read
+ * @param groups the groups' offsets in the legacy format; like {@code queues}, empty if there is a restore point
+ * @param schemasClusterId the id of the cluster whose schema backup was loaded. If the backed-up cluster was itself
+ *     restored and has saved no schemas since, this is an earlier cluster
+ * @param notes messages about backups that could not be read
  */
 record LoadedClusterBackup(
         MetadataBackup metadata,

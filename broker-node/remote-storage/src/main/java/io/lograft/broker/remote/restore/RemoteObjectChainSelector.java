@@ -13,9 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reconstructs the sequence of a partition's objects in remote storage when the manifest that lists them is lost. An
- * object holds only committed records, and an upload begins only at the end offset of an upload that was committed to
- * the cluster metadata. So the sequence can be followed backwards from the last object. Pure.
+ * Reconstructs the sequence of a partition's objects in remote storage when the manifest that lists them is lost. It
+ * starts at the last object, and repeatedly picks the object that ends at the offset where the current one begins. This
+ * works because objects hold only committed records, and each upload begins at the end offset of an earlier upload that
+ * is recorded in the cluster metadata. Does no I/O.
  */
 final class RemoteObjectChainSelector {
     private static final Comparator<RemoteObject> BY_EPOCH =

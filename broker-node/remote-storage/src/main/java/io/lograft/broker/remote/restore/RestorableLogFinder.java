@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 
 /**
  * Finds, for each partition of a lost cluster, the log that can be restored from remote storage. If a partition's
- * manifest (its list of objects) is missing, it is rebuilt from the objects.
+ * manifest (its list of objects) is missing, this class rebuilds the manifest from the objects.
  *
- * @param saved the lost cluster's metadata backup. It may refer to much older manifests, because uploading records does
- *     not trigger a metadata backup
+ * @param saved the lost cluster's metadata backup. The manifests that it names may be much older than the newest in
+ *     remote storage, because uploading records does not trigger a metadata backup
  */
 record RestorableLogFinder(RestoreBucketLister bucket, ClusterImage saved, long wallMs) {
     /**

@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /**
- * Numbers the cluster restores that are made from one remote storage bucket. Each number is stored as the key
- * {@code CLUSTER/restored/NUMBER}.
+ * Numbers the cluster restores that are made from one remote storage bucket. Each number is stored in the bucket as the
+ * key {@code CLUSTER/restored/NUMBER}.
  *
- * <p>A restored cluster skips its offsets and schema ids forward to avoid reusing any. But one backup may be restored
- * twice, and does not show which values the first restored cluster has used. So the cluster skips once for each
- * restore, including its own, since the last one that the backup knows of.
+ * <p>A restored cluster makes its offsets and schema ids jump forward, to avoid values that were used after the backup.
+ * But two clusters restored from the same backup would jump to the same values. The numbers prevent that: a cluster's
+ * count of jumps is its own restore number minus the number of the last restore recorded in the backup.
  */
 record RestoreNumberAllocator(RestoreBucketLister bucket) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,6}");

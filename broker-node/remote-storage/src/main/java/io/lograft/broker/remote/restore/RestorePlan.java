@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Determines which topics a cluster restore recreates, from a metadata backup and the manifests in remote storage.
- * Pure.
+ * Determines which topics are recreated when a cluster is restored from remote storage. Its inputs are a metadata
+ * backup and each partition's manifest (the list of its uploaded objects). Does no I/O.
  */
 final class RestorePlan {
     /** A topic as it is created, and those of its partitions that have a manifest. */

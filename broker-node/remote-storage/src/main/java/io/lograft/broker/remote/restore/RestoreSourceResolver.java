@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Resolves the URL in a restore request to the id of the source cluster. The URL is only compared, never opened or
- * echoed, so it cannot reach other files or send the broker's credentials elsewhere.
+ * Finds the id of the cluster whose backup a restore request refers to. The request's URL must be this broker's remote
+ * storage URL, optionally followed by a cluster id. The requested URL is never opened or echoed, so a caller cannot use
+ * it to reach other files, or to send the broker's credentials elsewhere.
  *
  * @param ownUrl this broker's {@code remote.storage.url}
  */

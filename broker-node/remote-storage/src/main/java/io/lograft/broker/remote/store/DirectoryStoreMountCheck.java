@@ -10,13 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the directory of a {@link DirectoryObjectStore} is a bare mount point without its disk. Files written
- * there would be hidden once the disk is back. It checks for known content, so the store needs no marker file:
+ * Detects that the directory of a {@link DirectoryObjectStore} is a mount point whose disk is not mounted. Files
+ * written there would be hidden once the disk is back. The check looks for content that must exist, so the store needs
+ * no marker file. The disk counts as missing in two cases:
  *
  * <ul>
- *   <li>If the metadata references manifests (lists of uploaded objects), the directory of at least one must exist.
- *   <li>Before the first upload, the store must not be empty if this broker has seen the cluster's backups in it,
- *       because some backups are always kept. The broker records in its log directories that it has seen backups.
+ *   <li>The cluster metadata references manifests (lists of uploaded objects), but none of their directories exists.
+ *   <li>No records have been uploaded yet, and the store is empty although this broker has seen the cluster's backups
+ *       there. Cleanup cannot explain that, because it always keeps some backups. A file in the broker's log
+ *       directories records that backups were seen.
  * </ul>
  *
  * <p>Thread-safe.

@@ -9,24 +9,26 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The state machine of a broker's session with the controller. If the stream breaks, a new one resumes the
- * registration.
+ * The broker-side state machine of a broker's session with the controller. The broker finds the controller, opens a
+ * gRPC stream to it, registers, and sends heartbeats. If the stream breaks, the broker resumes the same registration on
+ * a new stream.
  *
  * <pre>
- * state            when                                      then
+ * state            event                                     next state
  * SEEKING          a voter names the controller              OPENING
  * OPENING          the registration is accepted              ACTIVE
  * OPENING, ACTIVE  the stream ends, or is silent too long    SEEKING, with growing backoff
- *                  the registration is outdated              SEEKING, as a new process
- *                  the id is taken, or of another cluster    ENDED
+ *                  the registration is outdated              SEEKING, to register as a new process
+ *                  duplicate broker id, or wrong cluster id  ENDED
  * any              the broker stops                          ENDED
  * </pre>
  *
- * <p>While ACTIVE, the broker requests unfencing whenever the metadata shows it fenced, until it drains.
+ * <p>While ACTIVE and not shutting down, the broker requests unfencing whenever the metadata shows it fenced. That
+ * request lists the broker's lost replicas, which may lack records that they once had.
  *
- * <p>If the lost replicas do not fit into one command, they are reported in parts, each under an interim registration.
- * Such a registration has no log directory, so no partition relies on the broker's other replicas meanwhile. After a
- * crash in between, the next process finds the remaining losses again.
+ * <p>A list that is too long for one request is sent in parts, each under a temporary registration that names no log
+ * directory. The broker's replicas then count as offline, so no partition relies on a lost replica that is not reported
+ * yet. After a crash between two parts, the restarted broker finds the remaining lost replicas again.
  *
  * <p>Owned by: metadata loop.
  */

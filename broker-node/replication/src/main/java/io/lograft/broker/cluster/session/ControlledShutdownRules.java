@@ -7,8 +7,8 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 
 /**
- * Decides when a broker in controlled shutdown may start to leave its leaderships and ISRs (to drain), and when it has
- * given up its leaderships. Pure.
+ * Makes two decisions for a broker's controlled shutdown: whether the broker may start to give up its leaderships and
+ * ISR memberships, and whether the transfer of its leaderships is complete. Does no I/O.
  */
 final class ControlledShutdownRules {
     private ControlledShutdownRules() {}

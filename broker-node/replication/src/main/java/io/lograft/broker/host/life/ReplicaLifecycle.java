@@ -15,30 +15,38 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The state machine that opens, moves, renames and deletes this broker's replica of one partition name. It covers all
- * log directories, and all topics that have had the name. A replica is "displaced" when the metadata drops it, or
- * assigns another topic id or directory.
+ * The state machine that opens, moves, renames and deletes this broker's replica with one name, such as
+ * {@code orders-3}. One instance covers all log directories, and also a topic that is recreated under the same name.
+ *
+ * <p>A replica is "wanted" while the metadata assigns it to this broker. It is "displaced" when the metadata drops it,
+ * or gives it another topic id or directory. It is "eligible" if it is outside the ISR, but may still become leader.
  *
  * <pre>
- * state             when                                    then
- * IDLE              wanted, unassigned, its old log gone    CHOOSING
- *                   wanted, no old files in the way         OPENING
- *                   wanted, damaged files, no leader        KEPT_DAMAGED
- * KEPT_DAMAGED      the partition has a leader              LEAVING
- * CHOOSING          the metadata assigns a directory        IDLE
- * OPENING           the log is open                         RUNNING
- *                   no room | bad files | failed directory  WAITING_FOR_ROOM | UNUSABLE | OFFLINE
- * WAITING_FOR_ROOM  the disk has room                       OPENING
- * UNUSABLE          every few seconds, or new metadata      OPENING
- * RUNNING           a move closes the log                   MOVING
- * MOVING            the outcome is known                    OPENING, or LEAVING if displaced
- * RUNNING, UNUSABLE damaged, a live peer has all records    HALTING
- * HALTING           the replica refuses all work            GIVEN_UP; the broker registers again
- * GIVEN_UP          later epoch, not in sync or eligible    LEAVING
- * instead of OPENING, if its topic has another name now     MISNAMED
- * MISNAMED, RUNNING a name is reserved for it               RENAMING; also from KEPT_DAMAGED and OFFLINE
- * RENAMING          the files have that name                IDLE; a failure counts as one of OPENING
- * LEAVING           the replica has stopped                 IDLE; its files are deleted, or set aside if damaged
+ * state             condition                                     next state
+ * IDLE              it is wanted, has no directory assigned,      CHOOSING (a directory)
+ *                     and its old log is deleted
+ *                   it is wanted, and no old files are in the way OPENING
+ *                   it is wanted, its files are damaged,          KEPT_DAMAGED
+ *                     and the partition has no leader
+ * KEPT_DAMAGED      the partition has a leader                    LEAVING
+ * CHOOSING          the metadata assigns a directory              IDLE
+ * OPENING           the log is open                               RUNNING
+ *                   the disk is full                              WAITING_FOR_ROOM
+ *                   the files cannot be used                      UNUSABLE
+ *                   the directory has failed                      OFFLINE
+ * WAITING_FOR_ROOM  the disk has room                             OPENING
+ * UNUSABLE          a few seconds pass, or the metadata changes   OPENING
+ * RUNNING           a move to another directory closes the log    MOVING
+ * MOVING            the move has ended                            OPENING, or LEAVING if displaced
+ * RUNNING, UNUSABLE it is damaged, and another live broker        HALTING
+ *                     has all committed records
+ * HALTING           the replica refuses all work                  GIVEN_UP; the broker registers again
+ * GIVEN_UP          the broker has a new epoch, and the replica   LEAVING
+ *                     is neither in the ISR nor eligible
+ * (about to open)   its topic has another name now                MISNAMED, instead of OPENING
+ * MISNAMED, RUNNING a new name is reserved for it                 RENAMING; also from KEPT_DAMAGED and OFFLINE
+ * RENAMING          the files have the new name                   IDLE; a failure is handled as in OPENING
+ * LEAVING           the replica has stopped                       IDLE; files are deleted, or set aside if damaged
  * </pre>
  *
  * <p>A displaced replica goes to LEAVING as soon as no operation is in flight. Files on which no replica runs, such as

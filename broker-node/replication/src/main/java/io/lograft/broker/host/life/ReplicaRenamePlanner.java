@@ -15,13 +15,16 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Plans the renaming of local replicas, and routes each replica to the {@link ReplicaLifecycle} of its new name. A
- * deleted topic gets a unique internal name (its sealed name) while it finishes uploading to remote storage, and a
- * regular name again if it is restored. So a broker that was down may find that several topics have swapped names.
+ * Plans the renaming of this broker's replicas when their topics change names, and passes each replica to the
+ * {@link ReplicaLifecycle} that manages its new name.
  *
- * <p>A replica has one name at a time, and gets a name only after the previous holder has released it. Meanwhile the
- * replica waits under its sealed name, which no other topic can need, so renames cannot deadlock. Owned by: metadata
- * loop.
+ * <p>Names change because a deleted topic gets a unique internal name (its sealed name) while it finishes uploading to
+ * remote storage, and a regular name again if it is restored. After several deletions and restores, a broker that was
+ * down may even find that topics have swapped names.
+ *
+ * <p>A replica has one name at a time, and gets a name only after the previous holder has released it. While it waits,
+ * the replica takes its sealed name, which no other topic can need. That frees its old name, so a swap cannot deadlock.
+ * Owned by: metadata loop.
  */
 public final class ReplicaRenamePlanner {
     /** An event for the lifecycle of a partition name. */

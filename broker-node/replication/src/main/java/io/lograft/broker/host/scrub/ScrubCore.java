@@ -13,11 +13,13 @@ import java.util.stream.Stream;
 /**
  * Schedules the scrub of one log directory: the background work that verifies stored batches and repairs damage.
  *
- * <p>A pass verifies the replicas in the order of their ids, each with a {@link ReplicaScrubber}. A replica that is
- * damaged or unreadable is taken out of the pass, and its cursor continues as a separate repair. Damage that a reader
- * reports starts a repair too. The pass and the repairs alternate, so that neither blocks the other.
+ * <p>A periodic pass verifies the replicas in the order of their ids, each with a {@link ReplicaScrubber}. If a replica
+ * is damaged or unreadable, its scrubber continues as a separate repair, and the pass moves to the next replica. Damage
+ * that a reader of the log reports starts a repair too. The pass and the repairs take turns, so that neither blocks the
+ * other.
  *
- * <p>Pure. The caller executes one step at a time, and reports the result before calling {@link #next} again.
+ * <p>Does no I/O. The caller gets one step from {@link #next}, executes the step, and reports the result before getting
+ * another.
  */
 public final class ScrubCore {
     private final ScrubReplicaView replicas;

@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks the time that the scrub (the background verification and repair of logs) is given to repair corruption that a
- * reader has found in a replica. Repair is tried first because the partition's other replicas may be corrupt at other
- * offsets. If reads still fail after this grace period, the replica is declared lost, so that readers wait no longer.
- * Pure.
+ * Limits how long readers wait for a corrupt replica to be repaired. The first failed read at an offset starts a grace
+ * period, in which the scrub (the background verification and repair of logs) can fix the corruption. If reads still
+ * fail afterwards, the whole replica is declared lost, and must be copied again.
+ *
+ * <p>Repair is tried first because the partition's other replicas may be corrupt at other offsets, where this one is
+ * intact. Does no I/O.
  */
 public final class ScrubRepairGraceTracker {
     static final long GRACE_MS = 30_000;

@@ -1,8 +1,8 @@
 package io.lograft.broker.replica.runtime;
 
 /**
- * Allows one background task at a time to use a log's files, and delays closing the log until it ends. Owned by:
- * partition loop.
+ * Allows one background task at a time to use the files of a replica's log, and delays closing the log until that task
+ * ends. It never blocks. Owned by: partition loop.
  */
 final class BackgroundLogTaskGuard {
     private boolean isRunning;

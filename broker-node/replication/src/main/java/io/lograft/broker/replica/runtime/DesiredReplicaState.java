@@ -10,11 +10,13 @@ import io.lograft.model.TopicPartition;
 import java.util.Set;
 
 /**
- * The desired state of one local replica, derived from the cluster metadata.
+ * The state that the cluster metadata prescribes for one of this broker's replicas, including its leader, ISR and log
+ * settings.
  *
- * @param produce the validation rules for clients' batches
- * @param joining the followers whose catch-up this replica throttles as leader
- * @param isInternal a broker created the topic for a coordinator
+ * @param produce the validation rules for produced batches
+ * @param joining the followers that a reassignment adds and that are not in sync yet. As leader, this replica throttles
+ *     what it sends to them
+ * @param isInternal true if the topic is a coordinator's internal topic, created by a broker
  */
 public record DesiredReplicaState(
         PartitionId id,

@@ -7,9 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks how many more bytes of records a disk accepts. A reserve stays free for checkpoints, leader epoch files and a
- * voter's metadata. So a broker with a full disk keeps serving reads, and writes resume automatically. The free space
- * is measured periodically, and appends are counted in between. Thread-safe.
+ * Tracks how many more bytes of records a disk accepts. Records are refused before the disk is completely full, so that
+ * a reserve stays free for checkpoints, leader epoch files and the metadata quorum's files. The broker can therefore
+ * keep running and serving reads, and accepts records again once space is freed. The free space is measured
+ * periodically, and appends are counted in between. Thread-safe.
  */
 public final class DiskSpaceBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceBudget.class);

@@ -12,10 +12,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The state shared by the replicas of one log directory that run on the same event loop. It batches their disk and
- * network output. After each batch of loop tasks, it notifies the replicas that had events that the batch has ended,
- * submits their pending flushes to the directory's write-ahead journal, and sends their buffered replication messages
- * and produce responses. Owned by: that event loop, except for {@link #loop}.
+ * The state shared by the replicas of one log directory that run on the same event loop. It collects their disk and
+ * network output, so that the output is written together.
+ *
+ * <p>Each time the loop has run a batch of tasks, this class does three things. It notifies each replica that handled
+ * an event, so that the replica can finish its work. It submits the replicas' pending flushes to the directory's
+ * write-ahead journal. Then it sends the buffered replication messages and produce responses.
+ *
+ * <p>Owned by: that event loop, except for {@link #loop}.
  */
 public final class PartitionLoopContext {
     private final EventLoop loop;

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs a replica's blocking actions on a disk thread, so that they do not stall the partition's event loop. An action
- * of the replica state machine (an effect) blocks if it fsyncs or replays a segment.
+ * Moves a replica's blocking log operations to a disk thread, so that they do not stall the partition's event loop. The
+ * replica's state machine requests these operations. An operation counts as blocking if it fsyncs or replays a segment.
  */
 record ReplicaDiskIoOffloader(PartitionLog log, ReplicaTaskExecutor loop)
         implements StateMachineDriver.Offloader<ReplicaEvent, ReplicaEffect> {

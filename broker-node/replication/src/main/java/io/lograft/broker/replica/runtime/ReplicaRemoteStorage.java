@@ -31,10 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects one replica to remote storage. It describes the log to the uploader, and holds delete-records requests until
- * the metadata quorum has committed the new log start offset. It also keeps the replica from leading while the local
- * log lacks records or transaction outcomes that are in remote storage, or has not yet passed the offsets that a
- * restore or failover skips ({@link OffsetGaps}).
+ * Coordinates one local replica with remote (tiered) storage. It gives the uploader snapshots of the log's state, and
+ * delays DeleteRecords requests until the metadata quorum has committed the new log start offset.
+ *
+ * <p>It also makes a newly elected replica wait before it leads, until two conditions hold. First, the local log has
+ * caught up with the records and transaction outcomes in remote storage. Second, after a restore or failover, the log
+ * has skipped the offsets that lost records may have had ({@link OffsetGaps}).
  *
  * <p>Owned by: partition loop, except for the public methods, which any thread may call.
  */

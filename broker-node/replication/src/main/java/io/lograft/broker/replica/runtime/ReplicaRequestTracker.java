@@ -13,8 +13,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Holds the batches and callbacks of a replica's in-flight produce and delete-records requests. The replica's core sees
- * only their ids and headers. Owned by: partition loop.
+ * Holds a replica's pending produce and delete-records requests, with their batches and response callbacks. It passes
+ * only request ids and details such as batch headers to the replica's state machine, and responds when the state
+ * machine reports the outcome. Owned by: partition loop.
  */
 final class ReplicaRequestTracker {
     private final ReplicaContext partition;

@@ -1,6 +1,9 @@
 package io.lograft.broker.replica.transport;
 
-/** A stream that buffers outgoing messages, and sends them together when it is flushed. Thread-safe. */
+/**
+ * A broker's stream to another broker or to a producer, which buffers outgoing messages and sends them together when it
+ * is flushed. Thread-safe.
+ */
 public interface BufferedMessageSender {
 
     /** Sends the buffered messages, if any. */

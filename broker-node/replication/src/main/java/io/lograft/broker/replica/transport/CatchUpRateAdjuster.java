@@ -1,8 +1,9 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * Adjusts a broker's send and receive limits for catch-up replication. Both are reduced while the broker is copying
- * replicas and its commits are slow. Used by one thread, but any may read {@link #share}.
+ * Adjusts the rates at which a broker may send and receive records for replicas that are catching up. Both rates are
+ * reduced while such copying runs and the broker is slow to commit produced records. Used by one thread, but any thread
+ * may call {@link #share}, which returns the fraction of the full rate that is allowed now.
  */
 public final class CatchUpRateAdjuster {
     private final CatchUpSendThrottle throttle;

@@ -8,8 +8,9 @@ import java.util.Map;
  * Limits the rate at which this broker sends records to replicas that are catching up. Bytes are reserved before they
  * are sent, and reservations are served in order. Thread-safe.
  *
- * <p>Reassignments that specify the same throttle share that rate. All other catch-up traffic must fit into both this
- * broker's rate and the rate that its receiver grants.
+ * <p>A reassignment may specify its own rate limit, and reassignments with the same value share that rate. All other
+ * catch-up traffic has two limits: this broker's total sending rate, and the rate that the receiving broker accepts
+ * from this broker.
  */
 public final class CatchUpSendThrottle {
     /** A message of less is not worth its overhead. */

@@ -1,8 +1,9 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * Decides how much to slow down catch-up replication while a broker's commits are slow. It compares the commit latency
- * with a baseline, which it learns mainly while no replica is catching up. Pure; one thread calls it once a second.
+ * Decides how much to throttle replicas that are catching up, while a broker is slow to commit produced records. It
+ * compares the current commit latency with a moving average, which it learns mainly while no replica is catching up.
+ * Does no I/O. One thread calls it once a second.
  */
 final class CatchUpSlowdownPolicy {
     /** Copies never stop, as producers are not safe either while a replica is missing. */

@@ -1,9 +1,9 @@
 package io.lograft.broker.replica.transport;
 
 /**
- * Limits the bytes that a leader sends to one replica that is catching up. The leader may send the bytes reserved for
- * the replica at the shared {@link CatchUpSendThrottle}. Unless the replica's reassignment has a separate throttle, the
- * leader may also send as many bytes as producers append, so that the replica catches up under any load. Owned by:
+ * Limits the bytes that a leader sends to one replica that is catching up. The leader first reserves the bytes at the
+ * broker-wide {@link CatchUpSendThrottle}. On top of those bytes, it may send as many as producers append, so that the
+ * replica catches up under any load. A reassignment with its own throttle does not get this extra amount. Owned by:
  * partition loop.
  */
 public final class ReplicaCatchUpRateLimiter {

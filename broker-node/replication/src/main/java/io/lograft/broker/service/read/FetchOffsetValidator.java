@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Validates a consumer's fetch offset and epochs on the partition leader. A deposed leader's log end may be too low, so
- * before it refuses an offset beyond the end, the broker waits for fresh metadata to confirm that it still leads. It
- * does the same if the epoch of the consumer's last record does not match the log, and ignores that epoch once its
- * leadership is confirmed. Thread-safe.
+ * Validates a consumer's fetch offset and leader epochs on the partition leader. Thread-safe.
+ *
+ * <p>This broker may have lost the leadership without knowing it, and then its log may be out of date. So in two cases
+ * it first waits for fresh metadata to confirm that it still leads. One is a fetch offset beyond the log end, which it
+ * then refuses. The other is a leader epoch of the consumer's last record that does not match the log. It then ignores
+ * that epoch, because some Kafka clients commit a wrong one.
  */
 public final class FetchOffsetValidator {
     private final PartitionLeaderLookup leaderLookup;

@@ -7,8 +7,9 @@ import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.model.PartitionId;
 
 /**
- * Checks the {@code last_fetched_epoch} of a Kafka fetch: the fetch offset must not be beyond the end of that epoch.
- * The field need not match the epoch of the record before the fetch offset; some clients send the current leader epoch
+ * Detects whether a Kafka consumer has read records that the log does not have, using the {@code last_fetched_epoch} in
+ * its fetch request. The fetch offset must not be beyond the end of that leader epoch. The check does not require the
+ * record before the fetch offset to have exactly that epoch, because some clients send the current leader epoch
  * instead.
  */
 final class LastFetchedEpochCheck {

@@ -14,14 +14,15 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Confluent's wire format: a schema's id, and the payload.
+ * A record's key or value in Confluent's Schema Registry wire format, split into the schema id and the payload.
  *
- * <p>The id is the byte {@code 00} followed by an int32. It is in a record header, or else before the payload. A header
- * may instead hold the byte {@code 01} followed by a GUID. For Protobuf, the path to the message type follows the id.
+ * <p>A numeric id is encoded as the byte {@code 00} and an int32, either in a record header or as a prefix of the
+ * payload. An id can also be a GUID, which follows the byte {@code 01} and occurs only in a header. For Protobuf, the
+ * id is followed by the path to the message type within the schema.
  *
- * @param number 0 if the id is a GUID
+ * @param number the numeric id; 0 if the id is a GUID
  * @param guid null if the id is a number
- * @param afterIdInHeader the rest of the header; null if the id is a prefix
+ * @param afterIdInHeader the header's bytes after the id; null if the id is a prefix of the payload
  */
 public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, ByteBuffer payload) {
     /** The headers that name a dead letter's original topic, for queues, Kafka Connect and Kafka Streams. */

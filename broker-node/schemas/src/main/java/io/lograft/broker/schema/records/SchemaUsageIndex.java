@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Caches the results of scanning topics for schema ids: how far each partition was read, and the last offset at which
- * each id occurs. So a scan that has timed out can resume with the next request, and later scans read only new records.
- * Pure; used by one thread at a time.
+ * Caches the results of scanning topics for the schema ids that their records use: how far each partition was read, and
+ * the last offset at which each id occurs. So a scan that has timed out can resume where it stopped, and later scans
+ * read only new records. Does no I/O. Only one thread at a time may use it.
  */
 final class SchemaUsageIndex {
     static final int IDS_PER_PARTITION_MAX = 10_000;

@@ -18,11 +18,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A request to register a schema under a subject. It adds a version unless the subject already has that schema.
+ * A request to register a schema under a subject of the schema registry. It adds a version unless the subject already
+ * has that schema. In IMPORT mode, the request may choose the schema's id and version.
  *
  * @param id the id to assign in IMPORT mode, or else 0
- * @param version the version to assign in IMPORT mode, or 0 for the next. With {@link SchemaVersion#LATEST}, a schema
- *     that only an older version has gets a new version
+ * @param version the version to assign in IMPORT mode, or 0 for the next. {@link SchemaVersion#LATEST} compares the
+ *     schema only with the latest version, and so adds a version even if an older one has the same schema
  */
 public record SchemaRegistrationRequest(SubjectName subject, SchemaDefinition requested, int id, int version) {
     /** The deletion of a subject must fit into one batch. */

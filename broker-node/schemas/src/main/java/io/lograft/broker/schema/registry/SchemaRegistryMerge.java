@@ -19,10 +19,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Merges the content of another schema registry into this one, preserving its ids, for an import, a mirror or a
- * restore. It removes no schema, and ignores modes and compatibility levels. Idempotent.
+ * Merges the content of another schema registry into this cluster's registry, for an import, a mirror or a restore. The
+ * schemas keep their ids. A merge removes no schema, and is not restricted by the registry's modes or compatibility
+ * levels. Idempotent.
  *
- * @param foreign the other registry's records, with each version after its schema
+ * @param foreign the other registry's records, ordered so that each schema precedes the subject versions that use it
  */
 public record SchemaRegistryMerge(List<SchemaRegistryRecord> foreign) {
     private static final Pattern GUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");

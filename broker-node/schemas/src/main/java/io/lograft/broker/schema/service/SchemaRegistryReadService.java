@@ -31,9 +31,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Authorizes and serves queries to the schema registry. A known id is served from memory, even if {@code __schemas} has
- * no leader. Other queries first read that log to its end, so they see every change that any broker has acknowledged.
- * Thread-safe.
+ * Authorizes and serves queries to the schema registry, which is stored in the topic {@code __schemas}. A lookup of a
+ * schema id that this broker already knows is served from memory, even if the topic has no leader. Other queries first
+ * read the topic to its end, so they see every change that any broker has acknowledged. Thread-safe.
  */
 public record SchemaRegistryReadService(SchemaRegistryStore store, SchemaTaskExecutor work) {
     /**

@@ -13,8 +13,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Parses the field declarations in .proto text. A map or group field also declares a nested message type, which the
- * methods pass to their {@code types} callback.
+ * Parses the field declarations in a .proto schema, for the schema registry. In Protobuf, a {@code map} or
+ * {@code group} field implicitly declares a nested message type. The parsing methods return the field, and pass any
+ * such type to the caller's {@code types} callback.
  */
 final class ProtoFieldParser {
     private static final Pattern SCALAR = Pattern.compile("double|float|bool|string|bytes|([us]?int|s?fixed)(32|64)");

@@ -25,8 +25,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Resolves, encodes and prints the custom options that a .proto file and its imports define. Text refers to them by
- * name, whereas a descriptor holds them as unknown fields.
+ * Resolves, encodes and prints the custom options of a Protobuf schema and its imports, for the schema registry. A
+ * conversion is needed because .proto text refers to these options by name, whereas a compiled descriptor holds them as
+ * unknown fields.
  */
 final class ProtoOptionResolver {
     private static final TextFormat.Printer PRINTER =

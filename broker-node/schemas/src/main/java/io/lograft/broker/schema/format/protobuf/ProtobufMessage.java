@@ -23,12 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The Protobuf message in a record's key or value: its bytes, and its type, which Confluent's wire format identifies by
- * a path of message indexes.
+ * The Protobuf message in a record's key or value, with its bytes and its message type. In Confluent's wire format, a
+ * path of indexes identifies that type within the schema.
  *
- * <p>Serializers disagree about the path. The Python serializer includes map entry types in the indexes, the JavaScript
- * one does not, and KafkaJS writes no path. So each interpretation is tried until the bytes match. Validation requires
- * a path, because all other deserializers fail without one.
+ * <p>Serializers disagree about the path. The Python serializer counts map entry types when it computes the indexes,
+ * the JavaScript one does not, and KafkaJS writes no path. So each interpretation is tried until the bytes match the
+ * type. Schema validation nevertheless rejects a message without a path, because only KafkaJS can deserialize it.
  */
 record ProtobufMessage(Descriptor type, ByteBuffer bytes) {
     private static final int PATH_MAX = 100;
