@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param beforeConnecting prints notes about the cluster and the credentials
  */
 public record CliContext(
-        ConnectionResolver connection,
+        CliConnectionResolver connection,
         Optional<Credentials> credentialsOverride,
         OutputFormat format,
         KafkaToolOutputFormat tool,

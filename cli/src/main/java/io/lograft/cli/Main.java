@@ -329,17 +329,17 @@ public final class Main implements Callable<Integer> {
 
     /** Returns the bootstrap brokers for a Kafka tool whose command line names none. */
     public static String defaultBootstrap(Map<String, String> environment) {
-        if (ConnectionResolver.profileVariable(environment).isPresent()) {
+        if (CliConnectionResolver.profileVariable(environment).isPresent()) {
             throw new CliFailure(
                     CliFailure.USAGE, "Kafka's commands do not read LOGRAFT_PROFILE; pass --bootstrap-server");
         }
-        return ConnectionResolver.bootstrapVariable(environment).orElse(ConnectionResolver.DEFAULT_BOOTSTRAP);
+        return CliConnectionResolver.bootstrapVariable(environment).orElse(CliConnectionResolver.DEFAULT_BOOTSTRAP);
     }
 
     CliContext context() {
         // Kafka's tools bring their own credentials, which are not for the cluster of a profile.
         ConnectionProfileStore profiles = new ConnectionProfileStore(credentials.isPresent() ? Map.of() : environment);
-        ConnectionResolver choice = new ConnectionResolver(
+        CliConnectionResolver choice = new CliConnectionResolver(
                 Optional.ofNullable(bootstrap).or(() -> credentials.map(ofTool -> defaultBootstrap(environment))),
                 Optional.ofNullable(security),
                 Optional.ofNullable(profile),

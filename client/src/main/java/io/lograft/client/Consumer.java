@@ -61,9 +61,9 @@ public final class Consumer implements AutoCloseable {
     private final String groupName;
 
     private final AssignedPartitions assigned;
-    private final ManualAssignment manual;
+    private final ConsumerManualAssignment manual;
 
-    private final ThreadGuard guard = new ThreadGuard();
+    private final ClientConcurrentUseDetector guard = new ClientConcurrentUseDetector();
 
     /** The thread that is closing the consumer; others may not enter any more. */
     private volatile Thread closer;
@@ -103,7 +103,7 @@ public final class Consumer implements AutoCloseable {
             group.reportCreditBy(memory::isOutOfCredit);
         }
         this.groupName = groupId == null ? "" : groupId;
-        this.manual = new ManualAssignment(session, offsetQueries, assigned, group);
+        this.manual = new ConsumerManualAssignment(session, offsetQueries, assigned, group);
         this.feed = new ConsumerPoller(runtime, options, assigned.byName(), group, new ConsumerMemoryTracker(memory));
     }
 
@@ -375,7 +375,7 @@ public final class Consumer implements AutoCloseable {
      * {@code hasNext} was last true. In a for loop, that is the current record.
      */
     public Iterable<ConsumerRecord> records() {
-        return () -> new RecordIterator(this);
+        return () -> new ConsumerPollIterator(this);
     }
 
     /**

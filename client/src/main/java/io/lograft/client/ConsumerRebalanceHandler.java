@@ -1,17 +1,17 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
+import io.lograft.client.core.group.ClientFetchedGroupOffsets;
+import io.lograft.client.core.group.ClientGroupMemberPort;
+import io.lograft.client.core.group.ClientGroupMemberSettings;
+import io.lograft.client.core.group.ClientPendingAssignmentTracker;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
-import io.lograft.client.core.group.GroupMemberPort;
-import io.lograft.client.core.group.GroupMemberSettings;
-import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.OffsetCommitEntry;
-import io.lograft.client.core.group.PendingConsumerAssignments;
 import io.lograft.client.core.group.TopicSubscription;
-import io.lograft.client.transport.ClientObserver.RebalanceKind;
+import io.lograft.client.transport.ClientMetricsObserver.RebalanceKind;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.GroupMemberRuntime;
+import io.lograft.client.transport.group.ClientGroupMemberRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -45,7 +45,7 @@ final class ConsumerRebalanceHandler {
     private final Session session;
     private final AssignedPartitions reading;
     private final BlockingOffsetLookup offsetQueries;
-    private final GroupMemberRuntime runtime;
+    private final ClientGroupMemberRuntime runtime;
     private final String groupId;
     private final long requestTimeoutMs;
     /** The auto-commit interval; 0 if auto-commit is off. */
@@ -82,7 +82,7 @@ final class ConsumerRebalanceHandler {
         this.offsetQueries = new BlockingOffsetLookup(session, requestTimeoutMs);
         this.autoCommitNs = options.autoCommit().toNanos();
         this.autoCommitDueNs = System.nanoTime() + autoCommitNs;
-        GroupMemberSettings settings = new GroupMemberSettings(
+        ClientGroupMemberSettings settings = new ClientGroupMemberSettings(
                 groupId,
                 options.groupInstanceId(),
                 options.clientId(),
@@ -91,7 +91,7 @@ final class ConsumerRebalanceHandler {
                 (int) options.sessionTimeout().toMillis(),
                 (int) options.rebalanceTimeout().toMillis(),
                 options.maxPollInterval().toMillis());
-        this.runtime = new GroupMemberRuntime(session, settings, onStep);
+        this.runtime = new ClientGroupMemberRuntime(session, settings, onStep);
     }
 
     void reportCreditBy(BooleanSupplier isOutOfCredit) {
@@ -220,7 +220,7 @@ final class ConsumerRebalanceHandler {
         session.observers().notifyEach(observer -> observer.rebalanced(groupId, change));
     }
 
-    private void assign(Map<TopicPartition, PendingConsumerAssignments.Start> partitions) {
+    private void assign(Map<TopicPartition, ClientPendingAssignmentTracker.Start> partitions) {
         partitions.forEach((partition, start) -> {
             names.put(start.id(), partition);
             ids.put(partition, start.id());
@@ -401,13 +401,13 @@ final class ConsumerRebalanceHandler {
             throw new IllegalStateException(
                     "a consumer whose offsets go into transactions needs autoCommit(Duration.ZERO)");
         }
-        ClientRpcSender.Reply<GroupMemberPort.Committer> reply = runtime.transactionCommitter(
+        ClientRpcSender.Reply<ClientGroupMemberPort.Committer> reply = runtime.transactionCommitter(
                         idsOf(partitions), requestTimeoutMs)
                 .join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());
         }
-        GroupMemberPort.Committer member = reply.response();
+        ClientGroupMemberPort.Committer member = reply.response();
         // The coordinator would take the offsets as an outsider's, without any fencing.
         if (isSubscribed() && member.memberId().isEmpty()) {
             throw new LograftException(
@@ -421,8 +421,8 @@ final class ConsumerRebalanceHandler {
     }
 
     /** Fetches all offsets of the group, once no transaction has one pending in these partitions. */
-    GroupOffsets fetchOffsets(Set<TopicPartition> stable) {
-        ClientRpcSender.Reply<GroupOffsets> reply =
+    ClientFetchedGroupOffsets fetchOffsets(Set<TopicPartition> stable) {
+        ClientRpcSender.Reply<ClientFetchedGroupOffsets> reply =
                 runtime.committed(idsOf(stable), requestTimeoutMs).join();
         if (reply.failure() != null) {
             throw new LograftException(reply.failure());

@@ -4,7 +4,7 @@ import io.lograft.client.tls.ClientTls;
 import io.lograft.client.tls.KeyStores;
 import io.lograft.client.tls.SecretFile;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.CallHeaders;
 import java.io.IOException;
@@ -187,7 +187,7 @@ public final class Credentials {
         return new Credentials(tls, more, tunnel);
     }
 
-    ChannelSecurity forChannels() {
-        return new ChannelSecurity(tls, headers, tunnel);
+    ClientChannelSecurity forChannels() {
+        return new ClientChannelSecurity(tls, headers, tunnel);
     }
 }

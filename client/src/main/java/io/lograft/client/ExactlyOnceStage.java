@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.ProducerTransactionState;
+import io.lograft.client.core.produce.ClientTransactionStateMachine;
 import io.lograft.model.Backoff;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -106,7 +106,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
                 throw e;
             }
             retryUntilResolved(producer::abort);
-            if (!ProducerTransactionState.isWorthAnotherTransaction(e.code()) || abortsBefore >= ABORTS_MAX) {
+            if (!ClientTransactionStateMachine.isWorthAnotherTransaction(e.code()) || abortsBefore >= ABORTS_MAX) {
                 throw e;
             }
             LOG.warn(

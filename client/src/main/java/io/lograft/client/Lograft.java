@@ -8,7 +8,7 @@ import io.lograft.client.serde.Deserializer;
 import io.lograft.client.serde.Serializer;
 import io.lograft.client.serde.TypedConsumer;
 import io.lograft.client.serde.TypedProducer;
-import io.lograft.client.transport.ClientObservers;
+import io.lograft.client.transport.ClientMetricsObservers;
 import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
@@ -290,7 +290,7 @@ public final class Lograft implements AutoCloseable {
         }
     }
 
-    ClientObservers observers() {
+    ClientMetricsObservers observers() {
         return session.observers();
     }
 

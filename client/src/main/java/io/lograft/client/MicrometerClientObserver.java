@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.transport.ClientObserver;
+import io.lograft.client.transport.ClientMetricsObserver;
 import io.lograft.model.ErrorCode;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * Records an SDK connection's activity in the Micrometer meters that docs/guides/java-sdk.md lists. The meters of
  * batches and polls are cached; the rare ones are looked up in the registry. Thread-safe.
  */
-final class MicrometerClientObserver implements ClientObserver {
+final class MicrometerClientObserver implements ClientMetricsObserver {
     private record FlowMeters(Counter records, Counter bytes, Timer time) {
         void add(int recordCount, long sizeBytes, long durationNs) {
             records.increment(recordCount);

@@ -1,7 +1,7 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.ProducedRecordCallback;
+import io.lograft.client.core.produce.ProducerBatchAck;
 import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.queue.QueueHandlerSendTracker;
@@ -172,7 +172,7 @@ public final class NamedProducer implements AutoCloseable {
         }
 
         @Override
-        public void acknowledged(BatchAck ack, int index) {
+        public void acknowledged(ProducerBatchAck ack, int index) {
             outcome.acknowledged(ack, index);
         }
 

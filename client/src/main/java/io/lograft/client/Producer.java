@@ -8,7 +8,7 @@ import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.ProducerPartitionWriter;
 import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.client.transport.ProducerRuntime;
-import io.lograft.client.transport.ProducerSettings;
+import io.lograft.client.transport.ProducerRuntimeSettings;
 import io.lograft.client.transport.ProducerTopicWriters;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.queue.QueueHandlerSendTracker;
@@ -94,7 +94,7 @@ public final class Producer implements AutoCloseable {
         this.runtime = session.producer(settings(options, name, namedId, transactionalId));
     }
 
-    private static ProducerSettings settings(
+    private static ProducerRuntimeSettings settings(
             ProducerOptions options, String name, long namedId, String transactionalId) {
         boolean expectsAcks = options.acks() != Acks.NONE;
         PartitionSenderConfig sender = new PartitionSenderConfig(
@@ -111,7 +111,7 @@ public final class Producer implements AutoCloseable {
             case LEADER -> io.lograft.proto.v1.Acks.ACKS_LEADER;
             case NONE -> io.lograft.proto.v1.Acks.ACKS_NONE;
         };
-        return new ProducerSettings(
+        return new ProducerRuntimeSettings(
                 sender,
                 acks,
                 options.compression(),

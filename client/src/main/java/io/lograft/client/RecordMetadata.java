@@ -1,6 +1,6 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.BatchAck;
+import io.lograft.client.core.produce.ProducerBatchAck;
 
 /**
  * The cluster's acknowledgement of a record.
@@ -13,11 +13,11 @@ import io.lograft.client.core.produce.BatchAck;
  * <p>Immutable; may be passed between threads.
  */
 public final class RecordMetadata {
-    private final BatchAck ack;
+    private final ProducerBatchAck ack;
     private final int index;
     private final long timestampMs;
 
-    RecordMetadata(BatchAck ack, int index, long timestampMs) {
+    RecordMetadata(ProducerBatchAck ack, int index, long timestampMs) {
         this.ack = ack;
         this.index = index;
         this.timestampMs = timestampMs;

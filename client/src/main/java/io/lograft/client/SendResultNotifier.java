@@ -1,7 +1,7 @@
 package io.lograft.client;
 
-import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.ProducedRecordCallback;
+import io.lograft.client.core.produce.ProducerBatchAck;
 import io.lograft.client.transport.ProducerRecordCounters;
 import io.lograft.model.Failure;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ interface SendResultNotifier extends ProducedRecordCallback {
         }
 
         @Override
-        public void acknowledged(BatchAck ack, int index) {
+        public void acknowledged(ProducerBatchAck ack, int index) {
             counts.addAcknowledged();
             complete(new RecordMetadata(ack, index, timestampMs));
         }
@@ -70,7 +70,7 @@ interface SendResultNotifier extends ProducedRecordCallback {
         }
 
         @Override
-        public void acknowledged(BatchAck ack, int index) {
+        public void acknowledged(ProducerBatchAck ack, int index) {
             counts.addAcknowledged();
             call(new RecordMetadata(ack, index, timestampMs), null);
         }

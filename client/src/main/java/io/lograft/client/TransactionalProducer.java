@@ -1,9 +1,9 @@
 package io.lograft.client;
 
-import io.lograft.client.core.group.GroupMemberPort;
+import io.lograft.client.core.group.ClientGroupMemberPort;
 import io.lograft.client.core.group.OffsetCommitEntry;
+import io.lograft.client.core.produce.ClientTransactionStateMachine;
 import io.lograft.client.core.produce.ProducerIdentity;
-import io.lograft.client.core.produce.ProducerTransactionState;
 import io.lograft.client.transport.ClientRpcSender;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.TransactionCalls;
@@ -53,8 +53,8 @@ public final class TransactionalProducer implements AutoCloseable {
     private final BlockingOffsetLookup offsetQueries;
     private final int transactionTimeoutMs;
     private final long requestTimeoutMs;
-    private final ProducerTransactionState progress = new ProducerTransactionState();
-    private final ThreadGuard guard = new ThreadGuard();
+    private final ClientTransactionStateMachine progress = new ClientTransactionStateMachine();
+    private final ClientConcurrentUseDetector guard = new ClientConcurrentUseDetector();
 
     private ProducerIdentity identity;
     /** The first failure among the records of the present transaction. Set by the network thread. */
@@ -182,7 +182,7 @@ public final class TransactionalProducer implements AutoCloseable {
             return calls.commitOffsets(
                     identity,
                     member.groupId(),
-                    new GroupMemberPort.Committer(member.memberId(), member.instanceId(), member.generation()),
+                    new ClientGroupMemberPort.Committer(member.memberId(), member.instanceId(), member.generation()),
                     points);
         } catch (LograftException e) {
             return e.failure();
@@ -273,7 +273,7 @@ public final class TransactionalProducer implements AutoCloseable {
         guard.enter();
     }
 
-    private static void check(ProducerTransactionState.TransactionError error) {
+    private static void check(ClientTransactionStateMachine.TransactionError error) {
         if (error != null) {
             throw TransactionException.of(error);
         }

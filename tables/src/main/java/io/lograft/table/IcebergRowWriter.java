@@ -70,10 +70,10 @@ final class IcebergRowWriter {
     }
 
     /** Writes and removes all buffered records, and returns the files. */
-    List<DataFile> write(TableRecordBuffer round) throws IOException {
+    List<DataFile> write(IcebergCommitRecordBuffer round) throws IOException {
         decoding.beginRound();
         List<DataFile> files = new ArrayList<>();
-        for (Map.Entry<Integer, Deque<TableRecordBuffer.Entry>> day :
+        for (Map.Entry<Integer, Deque<IcebergCommitRecordBuffer.Entry>> day :
                 round.byDay().entrySet()) {
             writer = table.writerOf(day.getKey(), now);
             while (!day.getValue().isEmpty()) {
@@ -88,7 +88,7 @@ final class IcebergRowWriter {
         return errorRows;
     }
 
-    private GenericRecord rowOf(TableRecordBuffer.Entry record) throws IOException {
+    private GenericRecord rowOf(IcebergCommitRecordBuffer.Entry record) throws IOException {
         GenericRecord row = record.value() == null ? emptyRow.copy() : withValue(record);
         row.setField(IcebergMetadataColumns.PARTITION, record.partition());
         row.setField(IcebergMetadataColumns.OFFSET, record.offset());
@@ -102,7 +102,7 @@ final class IcebergRowWriter {
         return row;
     }
 
-    private GenericRecord withValue(TableRecordBuffer.Entry record) throws IOException {
+    private GenericRecord withValue(IcebergCommitRecordBuffer.Entry record) throws IOException {
         TableValueDecoder.Outcome outcome = decoding.decode(record.value(), record.headers());
         GenericRecord row = switch (outcome) {
             case TableValueDecoder.Undecodable bad -> withError(record, bad.reason());
@@ -112,7 +112,8 @@ final class IcebergRowWriter {
         return row;
     }
 
-    private GenericRecord withColumns(TableRecordBuffer.Entry record, DecodedTableRow value) throws IOException {
+    private GenericRecord withColumns(IcebergCommitRecordBuffer.Entry record, DecodedTableRow value)
+            throws IOException {
         Optional<IcebergColumnMapping> mapping = mappingOf(value.columns());
         if (mapping.isEmpty()) {
             return withError(record, "its schema would give the table more than " + COLUMNS_MAX + " columns");
@@ -124,7 +125,7 @@ final class IcebergRowWriter {
         }
     }
 
-    private GenericRecord withError(TableRecordBuffer.Entry record, String reason) {
+    private GenericRecord withError(IcebergCommitRecordBuffer.Entry record, String reason) {
         errorRows++;
         GenericRecord row = emptyRow.copy();
         row.setField(IcebergMetadataColumns.ERROR, reason);
@@ -157,7 +158,7 @@ final class IcebergRowWriter {
         return Optional.of(new IcebergColumnMapping(table.schema(), shape));
     }
 
-    private List<GenericRecord> headersOf(TableRecordBuffer.Entry record) {
+    private List<GenericRecord> headersOf(IcebergCommitRecordBuffer.Entry record) {
         List<GenericRecord> headers = new ArrayList<>(record.headers().size());
         for (RecordHeader header : record.headers()) {
             GenericRecord pair = emptyHeader.copy();

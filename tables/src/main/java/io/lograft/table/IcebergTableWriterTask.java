@@ -160,7 +160,7 @@ final class IcebergTableWriterTask implements Runnable {
 
     private void transfer(IcebergTable table, TableSourceTopicState topicState)
             throws IOException, InterruptedException {
-        TableRecordBuffer round = new TableRecordBuffer();
+        IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
         boolean hasCaughtUp;
         Optional<LograftException> readError = Optional.empty();
         try {
@@ -191,7 +191,7 @@ final class IcebergTableWriterTask implements Runnable {
     }
 
     /** Returns true if the backlog has been read. */
-    private boolean read(TableRecordBuffer round, TableSourceTopicState topicState) {
+    private boolean read(IcebergCommitRecordBuffer round, TableSourceTopicState topicState) {
         long startNs = System.nanoTime();
         if (backlog < 0) {
             backlog = goal.left(source.marks());
@@ -220,10 +220,10 @@ final class IcebergTableWriterTask implements Runnable {
         return backlogLeft == 0 && (!goal.mayBeTruncated(marks) || readingNs >= TRUNCATION_WAIT.toNanos());
     }
 
-    private void poll(TableRecordBuffer round) {
+    private void poll(IcebergCommitRecordBuffer round) {
         long bytesBefore = round.sizeBytes();
         try {
-            source.poll(POLL).forEach(record -> round.add(TableRecordBuffer.Entry.of(record)));
+            source.poll(POLL).forEach(record -> round.add(IcebergCommitRecordBuffer.Entry.of(record)));
         } catch (LograftException failed) {
             TableSourceTopicReader.Divergence divergence =
                     TableSourceTopicReader.Divergence.in(failed).orElseThrow(() -> failed);
@@ -239,7 +239,7 @@ final class IcebergTableWriterTask implements Runnable {
         }
     }
 
-    private void commit(IcebergTable table, TableCommitOffsets commit, TableRecordBuffer round)
+    private void commit(IcebergTable table, TableCommitOffsets commit, IcebergCommitRecordBuffer round)
             throws IOException, InterruptedException {
         setup.memory().writers().acquire();
         IcebergRowWriter writer;

@@ -40,7 +40,7 @@ final class TableWorkerGroupMember implements AutoCloseable {
                 job.group(),
                 ConsumerOptions.builder()
                         .groupProtocol(GroupProtocol.CLASSIC)
-                        .assignors(List.of(new WholeTopicAssignor()))
+                        .assignors(List.of(new IcebergWorkerTopicAssignor()))
                         .clientId(IcebergTableStatus.clientIdFor(job.topics()))
                         .sessionTimeout(SESSION)
                         .autoCommit(Duration.ZERO)

@@ -27,9 +27,9 @@ class IcebergRowWriterTest {
     @Test
     void aRowHasAllOfItsRecord() throws Exception {
         List<RecordHeader> headers = List.of(new RecordHeader("h", new byte[] {1}), new RecordHeader("h", null));
-        rig.add(new TableRecordBuffer.Entry(3, 7, 2, 1_500, new byte[] {9}, new byte[] {5}, headers));
-        rig.add(new TableRecordBuffer.Entry(3, 8, 2, -1, null, null, List.of()));
-        rig.add(new TableRecordBuffer.Entry(3, 9, 2, Long.MAX_VALUE, null, new byte[0], List.of()));
+        rig.add(new IcebergCommitRecordBuffer.Entry(3, 7, 2, 1_500, new byte[] {9}, new byte[] {5}, headers));
+        rig.add(new IcebergCommitRecordBuffer.Entry(3, 8, 2, -1, null, null, List.of()));
+        rig.add(new IcebergCommitRecordBuffer.Entry(3, 9, 2, Long.MAX_VALUE, null, new byte[0], List.of()));
 
         assertThat(rig.rows()).containsExactly("(value=05)", "()", "(value=)");
         List<Record> rows = rig.lake.rows();
@@ -147,7 +147,7 @@ class IcebergRowWriterTest {
     @Test
     void scatteredTimestampsMakeOneFileForEachDay() throws Exception {
         for (int offset = 0; offset < 200; offset++) {
-            rig.add(new TableRecordBuffer.Entry(
+            rig.add(new IcebergCommitRecordBuffer.Entry(
                     0, offset, 0, (offset % 10 - 5) * DAY_MS + offset + 1, null, null, List.of()));
         }
 
@@ -166,10 +166,10 @@ class IcebergRowWriterTest {
         assertThat(memory.isFull(99 << 20)).isTrue();
         assertThat(memory.isFull(1 << 20)).as("a table below its share").isFalse();
 
-        TableRecordBuffer round = new TableRecordBuffer();
+        IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
         for (int day = 0; day < 1_000; day++) {
             assertThat(round.hasTooManyDays()).isFalse();
-            round.add(new TableRecordBuffer.Entry(0, day, 0, day * DAY_MS, null, null, List.of()));
+            round.add(new IcebergCommitRecordBuffer.Entry(0, day, 0, day * DAY_MS, null, null, List.of()));
         }
         assertThat(round.hasTooManyDays()).isTrue();
     }

@@ -30,7 +30,7 @@ final class TableRig {
     boolean isRegistryDown;
 
     private final List<ParsedSchema> schemas = new ArrayList<>();
-    private TableRecordBuffer round = new TableRecordBuffer();
+    private IcebergCommitRecordBuffer round = new IcebergCommitRecordBuffer();
     private long offset;
 
     /** The following values have this schema. */
@@ -56,10 +56,10 @@ final class TableRig {
     }
 
     TableRig raw(byte[] value) {
-        return add(new TableRecordBuffer.Entry(0, offset, 0, 0, null, value, List.of()));
+        return add(new IcebergCommitRecordBuffer.Entry(0, offset, 0, 0, null, value, List.of()));
     }
 
-    TableRig add(TableRecordBuffer.Entry entry) {
+    TableRig add(IcebergCommitRecordBuffer.Entry entry) {
         round.add(entry);
         offset++;
         return this;
@@ -69,7 +69,7 @@ final class TableRig {
         IcebergTable table = lake.load();
         TableValueDecoder decoding = new TableValueDecoder(ParsedSchemaFetcher.of(this::answer), "orders", subject);
         List<DataFile> files = new IcebergRowWriter(table, decoding, TestLake.NOW).write(round);
-        round = new TableRecordBuffer();
+        round = new IcebergCommitRecordBuffer();
         table.append(TestLake.commitOf(table.position(), offset), files, TestLake.NOW);
         return files;
     }

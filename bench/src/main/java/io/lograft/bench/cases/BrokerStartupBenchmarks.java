@@ -1,7 +1,7 @@
 package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchCluster;
-import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
@@ -65,7 +65,7 @@ final class BrokerStartupBenchmarks {
         });
         idle(trial);
         trial.figure("open files of a broker", (double)
-                ProcessUsage.openFiles(brokers.pids().getFirst()));
+                BenchProcessUsage.openFiles(brokers.pids().getFirst()));
         brokers.ids().forEach(brokers::kill);
         trial.time("in sync after kill -9 of all", brokers::repair);
         trial.discardBrokers();
@@ -74,11 +74,11 @@ final class BrokerStartupBenchmarks {
     private static void idle(BenchTrial trial) throws Exception {
         List<Long> pids = trial.brokers().pids();
         Duration rest = trial.options().time(trial.options().number("IDLE_S", 30));
-        ProcessUsage before = ProcessUsage.of(pids);
+        BenchProcessUsage before = BenchProcessUsage.of(pids);
         Thread.sleep(rest);
         trial.figure(
                 "CPU of an idle broker, % of a core",
-                ProcessUsage.of(pids).since(before).workMicros() / 10.0 / rest.toMillis() / pids.size());
-        trial.figure("memory of an idle broker, MiB", ProcessUsage.memoryMib(pids, "VmRSS"));
+                BenchProcessUsage.of(pids).since(before).workMicros() / 10.0 / rest.toMillis() / pids.size());
+        trial.figure("memory of an idle broker, MiB", BenchProcessUsage.memoryMib(pids, "VmRSS"));
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchEnvironment;
-import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.MaxThroughputLoad;
 import io.lograft.bench.load.SdkLoadDriver;
@@ -45,7 +45,7 @@ final class IcebergTableBenchmark {
         Path work = workbench.newDirectory("table");
         Path collections = work.resolve("gc.log");
         Path lake = work.resolve("lake");
-        long beforeMicros = ProcessUsage.endedCommandsMicros();
+        long beforeMicros = BenchProcessUsage.endedCommandsMicros();
         workbench.run(
                 Map.of("LOGRAFT_JAVA_OPTS", "-Xlog:gc:file=" + collections),
                 lograft,
@@ -60,7 +60,7 @@ final class IcebergTableBenchmark {
                 "--to",
                 lake.toString(),
                 "--until-end");
-        double seconds = (ProcessUsage.endedCommandsMicros() - beforeMicros) / 1e6;
+        double seconds = (BenchProcessUsage.endedCommandsMicros() - beforeMicros) / 1e6;
         trial.figure("values, MB", megabytes);
         trial.figure("the worker's CPU time, s", seconds);
         trial.figure("on one core, MB/s", megabytes / seconds);

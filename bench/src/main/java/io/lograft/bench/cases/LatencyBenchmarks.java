@@ -1,7 +1,7 @@
 package io.lograft.bench.cases;
 
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.cluster.LograftBenchCluster;
-import io.lograft.bench.cluster.ProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
@@ -59,8 +59,8 @@ final class LatencyBenchmarks {
 
     private static Map<String, Double> counters(LograftBenchCluster brokers) throws IOException {
         return new TreeMap<>(Map.of(
-                "context switches", (double) ProcessUsage.contextSwitches(brokers.pids()),
-                "read and write calls", (double) ProcessUsage.transfers(brokers.pids()),
+                "context switches", (double) BenchProcessUsage.contextSwitches(brokers.pids()),
+                "read and write calls", (double) BenchProcessUsage.transfers(brokers.pids()),
                 "fsyncs", brokers.metric("lograft_flush_seconds_count")));
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.bench.cases;
 
-import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.MaxThroughputLoad;
@@ -86,10 +86,10 @@ final class SchemaValidationBenchmarks {
         int batches = trial.options().scaled(4_000);
         writeInTurn(producer, values, batches);
         for (boolean isValidated : List.of(false, true)) {
-            ProcessUsage before = ProcessUsage.of(trial.brokers().pids());
+            BenchProcessUsage before = BenchProcessUsage.of(trial.brokers().pids());
             writeInTurn(producer, isValidated ? values : keys, batches);
             double micros = (double)
-                    ProcessUsage.of(trial.brokers().pids()).since(before).workMicros();
+                    BenchProcessUsage.of(trial.brokers().pids()).since(before).workMicros();
             trial.figure(
                     (isValidated ? "payload: " : "not validated: ") + BenchSample.BROKER_CPU,
                     micros / batches / BATCH_RECORDS);

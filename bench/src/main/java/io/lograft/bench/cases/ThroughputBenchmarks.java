@@ -2,7 +2,7 @@ package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchEnvironment;
-import io.lograft.bench.cluster.ProcessUsage;
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.FixedRateLoad;
@@ -88,7 +88,7 @@ final class ThroughputBenchmarks {
                 trial.options().time(60)));
         trial.figure(
                 "memory of a broker, MiB",
-                ProcessUsage.memoryMib(trial.brokers().pids(), "VmRSS"));
+                BenchProcessUsage.memoryMib(trial.brokers().pids(), "VmRSS"));
         trial.figure(
                 "disk of all brokers, MiB",
                 BenchEnvironment.sizeMib(trial.brokers().directory()));
@@ -117,7 +117,7 @@ final class ThroughputBenchmarks {
                 producers.stream().mapToLong(each -> each.stats().failed()).sum());
         trial.figure(
                 "peak memory of a broker, MiB",
-                ProcessUsage.memoryMib(trial.brokers().pids(), "VmHWM"));
+                BenchProcessUsage.memoryMib(trial.brokers().pids(), "VmHWM"));
         trial.time("all replicas are in sync afterwards", trial.brokers().topics()::awaitInSync);
     }
 

@@ -2,9 +2,9 @@ package io.lograft.bench.cases;
 
 import io.lograft.bench.cluster.BenchClusterSpec;
 import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.cluster.BenchWait;
 import io.lograft.bench.cluster.LograftBenchCluster;
-import io.lograft.bench.cluster.ProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.BenchPayload;
 import io.lograft.bench.load.MaxThroughputLoad;
@@ -43,14 +43,14 @@ final class TieredStorageBenchmark {
                             isTiered
                                     ? Map.of("remote.storage.enable", "true", "remote.upload.interval.ms", "1000")
                                     : Map.of());
-            ProcessUsage before = ProcessUsage.of(brokers.pids());
+            BenchProcessUsage before = BenchProcessUsage.of(brokers.pids());
             MaxThroughputLoad.fill(driver, topic, BenchPayload.KIB, count);
             if (isTiered) {
                 BenchWait.await("all records are uploaded", () -> total(brokers, topic, "remoteEnd") >= count);
             }
             trial.figure(
                     kind + " writes: " + BenchSample.BROKER_CPU,
-                    (double) ProcessUsage.of(brokers.pids()).since(before).workMicros() / count);
+                    (double) BenchProcessUsage.of(brokers.pids()).since(before).workMicros() / count);
             if (isTiered) {
                 brokers.commandLine("topic", "alter", topic, "-c", "local.retention.ms=1");
                 BenchWait.await("no record is local", () -> total(brokers, topic, "localStart") >= count);

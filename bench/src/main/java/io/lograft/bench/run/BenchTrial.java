@@ -2,9 +2,9 @@ package io.lograft.bench.run;
 
 import io.lograft.bench.cluster.BenchCluster;
 import io.lograft.bench.cluster.BenchEnvironment;
+import io.lograft.bench.cluster.BenchProcessUsage;
 import io.lograft.bench.cluster.BenchTopicAdmin;
 import io.lograft.bench.cluster.LograftBenchCluster;
-import io.lograft.bench.cluster.ProcessUsage;
 import io.lograft.bench.load.BenchClientAdapter;
 import io.lograft.bench.load.FixedRateLoad;
 import io.lograft.bench.load.KafkaLoadDriver;
@@ -154,13 +154,13 @@ public final class BenchTrial {
     public void meter(Work work) throws Exception {
         List<Long> pids = brokers().pids();
         List<Long> self = List.of(ProcessHandle.current().pid());
-        ProcessUsage brokersBefore = ProcessUsage.of(pids);
-        ProcessUsage clientBefore = ProcessUsage.of(self);
+        BenchProcessUsage brokersBefore = BenchProcessUsage.of(pids);
+        BenchProcessUsage clientBefore = BenchProcessUsage.of(self);
         long startNs = System.nanoTime();
         double records = (double) work.run();
         double ms = (System.nanoTime() - startNs) / 1e6;
-        ProcessUsage brokers = ProcessUsage.of(pids).since(brokersBefore);
-        ProcessUsage client = ProcessUsage.of(self).since(clientBefore);
+        BenchProcessUsage brokers = BenchProcessUsage.of(pids).since(brokersBefore);
+        BenchProcessUsage client = BenchProcessUsage.of(self).since(clientBefore);
         figure(BenchSample.RATE, records / ms);
         figure(BenchSample.BROKER_CPU, brokers.workMicros() / records);
         figure(BenchSample.CLIENT_CPU, client.workMicros() / records);

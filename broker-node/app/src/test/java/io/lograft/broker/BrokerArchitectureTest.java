@@ -35,7 +35,7 @@ final class BrokerArchitectureTest {
             "decide for the controller",
             type -> type.getName()
                     .matches(
-                            ".*\\.controller\\.(BrokerLiveness|VoterChangeValidator|StalledVoterMonitor|PreferredLeaderScheduler)(\\$.*)?"));
+                            ".*\\.controller\\.(BrokerLivenessTracker|VoterChangeValidator|StalledVoterMonitor|PreferredLeaderScheduler)(\\$.*)?"));
 
     /** How a mirror's shell reaches its source. It stands beside the cores because they use its values. */
     private static final String PORTS = ".*\\.mirror\\.SourceClusterClient";

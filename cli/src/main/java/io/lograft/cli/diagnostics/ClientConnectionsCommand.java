@@ -44,18 +44,18 @@ public final class ClientConnectionsCommand extends ParentOnlyCommand {
     }
 
     private static TextTable table(Diagnostics.Clients all) {
-        TextTable table = ClientTableFormatter.table("ADDRESS", "BROKER", "AGE", "SOFTWARE");
+        TextTable table = ClientTrafficTableFormatter.table("ADDRESS", "BROKER", "AGE", "SOFTWARE");
         Instant now = Instant.now();
         for (Diagnostics.Connection open : all.connections()) {
             String host = open.who().host();
-            table.row(ClientTableFormatter.row(
+            table.row(ClientTrafficTableFormatter.row(
                     open.who(),
                     open.rates(),
                     open.port() == 0 ? host + " (via a broker)" : AddressText.of(host, open.port()),
                     open.brokerId(),
                     Amount.ofSeconds(
                             Math.max(0, Duration.between(open.since(), now).toSeconds())),
-                    ClientTableFormatter.software(open.software())));
+                    ClientTrafficTableFormatter.software(open.software())));
         }
         return table;
     }

@@ -76,30 +76,30 @@ record ClusterTopView(
 
     private void printTotals(CommandOutputStream out) {
         Operations.Load sum = topics.values().stream().reduce(Operations.Load.NONE, Operations.Load::plus);
-        out.println(
-                time.truncatedTo(ChronoUnit.SECONDS) + "  in " + ClientTableFormatter.kilobytes(sum.producedBytesRate())
-                        + " KB/s, out " + ClientTableFormatter.kilobytes(sum.fetchedBytesRate()) + " KB/s, "
-                        + Amount.of(
-                                clients.stream()
-                                        .mapToLong(Diagnostics.Client::connectionCount)
-                                        .sum(),
-                                "connection"));
+        out.println(time.truncatedTo(ChronoUnit.SECONDS) + "  in "
+                + ClientTrafficTableFormatter.kilobytes(sum.producedBytesRate())
+                + " KB/s, out " + ClientTrafficTableFormatter.kilobytes(sum.fetchedBytesRate()) + " KB/s, "
+                + Amount.of(
+                        clients.stream()
+                                .mapToLong(Diagnostics.Client::connectionCount)
+                                .sum(),
+                        "connection"));
         warnings.forEach(warning -> out.println("warning: " + warning));
     }
 
     private static TextTable topicTable(List<Map.Entry<String, Operations.Load>> topics) {
         TextTable table = new TextTable("IN-KB/S", "OUT-KB/S", "RECORDS/S", "TOPIC");
         topics.forEach(topic -> table.row(
-                ClientTableFormatter.kilobytes(topic.getValue().producedBytesRate()),
-                ClientTableFormatter.kilobytes(topic.getValue().fetchedBytesRate()),
-                ClientTableFormatter.decimal(topic.getValue().producedRecordsRate()),
+                ClientTrafficTableFormatter.kilobytes(topic.getValue().producedBytesRate()),
+                ClientTrafficTableFormatter.kilobytes(topic.getValue().fetchedBytesRate()),
+                ClientTrafficTableFormatter.decimal(topic.getValue().producedRecordsRate()),
                 topic.getKey()));
         return table;
     }
 
     private static TextTable clientTable(List<Diagnostics.Client> clients) {
-        TextTable table = ClientTableFormatter.table("HOST", "CONNECTIONS");
-        clients.forEach(client -> table.row(ClientTableFormatter.row(
+        TextTable table = ClientTrafficTableFormatter.table("HOST", "CONNECTIONS");
+        clients.forEach(client -> table.row(ClientTrafficTableFormatter.row(
                 client.who(), client.rates(), client.who().host(), client.connectionCount())));
         return table;
     }
@@ -107,7 +107,7 @@ record ClusterTopView(
     private static TextTable groupTable(List<GroupRow> groups) {
         TextTable table = new TextTable("RECORDS/S", "LAG", "MEMBERS", "GROUP");
         groups.forEach(group -> table.row(
-                group.recordsRate() == null ? "-" : ClientTableFormatter.decimal(group.recordsRate()),
+                group.recordsRate() == null ? "-" : ClientTrafficTableFormatter.decimal(group.recordsRate()),
                 Objects.toString(group.lag(), "-"),
                 group.memberCount(),
                 group.name()));

@@ -1,6 +1,6 @@
 package io.lograft.cli.diagnostics;
 
-import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ConnectedCommand;
@@ -125,7 +125,7 @@ public final class TopCommand extends ConnectedCommand {
     }
 
     private List<ClusterTopView.GroupRow> groups(Groups groups) {
-        List<GroupListing> listed = ShareGroupCommandGuard.withoutQueues(groups.list());
+        List<GroupListing> listed = ShareGroupAdminMisuseChecker.withoutQueues(groups.list());
         Map<String, OptionalLong> lags =
                 groups.lags(listed.stream().map(GroupListing::groupId).toList());
         Map<String, Double> rates =

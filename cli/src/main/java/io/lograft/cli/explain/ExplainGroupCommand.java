@@ -1,7 +1,7 @@
 package io.lograft.cli.explain;
 
 import io.lograft.broker.report.ExplainFindingsCollector;
-import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
@@ -45,8 +45,8 @@ public final class ExplainGroupCommand implements Callable<Integer> {
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
             GroupDescription before = describe(admin);
-            if (ShareGroupCommandGuard.isQueue(before.kind())) {
-                throw ShareGroupCommandGuard.refusal(group, "explain");
+            if (ShareGroupAdminMisuseChecker.isQueue(before.kind())) {
+                throw ShareGroupAdminMisuseChecker.refusal(group, "explain");
             }
             Thread.sleep(passed.toMillis());
             GroupDescription now = admin.groups().describe(group);

@@ -105,7 +105,7 @@ public final class PerfFailoverCommand implements Callable<Integer> {
                         parsed,
                         local,
                         poller,
-                        new FailoverTrial(load, poller, Math.round(calmSeconds * 1000)),
+                        new PerfFailoverTrial(load, poller, Math.round(calmSeconds * 1000)),
                         context);
             } finally {
                 adminClient.admin().deleteTopic(topic);
@@ -131,7 +131,7 @@ public final class PerfFailoverCommand implements Callable<Integer> {
             List<InjectedFaultType> all,
             LocalCluster local,
             PerfFailoverClusterPoller poller,
-            FailoverTrial trial,
+            PerfFailoverTrial trial,
             CliContext context)
             throws IOException, InterruptedException {
         Report report = new Report(context);
@@ -139,7 +139,7 @@ public final class PerfFailoverCommand implements Callable<Integer> {
         for (int run = 1; run <= runs; run++) {
             for (InjectedFaultType event : all) {
                 try {
-                    FailoverTrial.Outcome outcome = trial.run(() -> event == InjectedFaultType.COMMAND
+                    PerfFailoverTrial.Outcome outcome = trial.run(() -> event == InjectedFaultType.COMMAND
                             ? new ShellCommandFault(strikeCommand, healCommand)
                             : LocalClusterFault.choose(event, local, poller));
                     report.outcome(run, event, outcome);
@@ -219,7 +219,7 @@ public final class PerfFailoverCommand implements Callable<Integer> {
                 "HEAL MAX MS");
 
         private record Measured(
-                String event, int run, @Json.Flat FailoverTrial.Measures measures) {}
+                String event, int run, @Json.Flat PerfFailoverTrial.Measures measures) {}
 
         private record Failed(String event, int run, String error) {}
 
@@ -227,7 +227,7 @@ public final class PerfFailoverCommand implements Callable<Integer> {
             this.context = context;
         }
 
-        private void outcome(int run, InjectedFaultType event, FailoverTrial.Outcome outcome) {
+        private void outcome(int run, InjectedFaultType event, PerfFailoverTrial.Outcome outcome) {
             context.print(CliCommandResult.of(new Measured(event.toString(), run, outcome.json()), out -> {
                 context.err()
                         .println("run " + run + ", " + event + ": writable after "

@@ -1,6 +1,6 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CommandOutputStream;
@@ -33,8 +33,8 @@ final class DescribeGroupCommand extends ConnectedCommand {
     @Override
     protected CliCommandResult run(CliContext context, Lograft cluster) {
         GroupDescription described = cluster.admin().groups().describe(group.id());
-        if (ShareGroupCommandGuard.isQueue(described.kind())) {
-            throw ShareGroupCommandGuard.refusal(described.groupId(), "describe");
+        if (ShareGroupAdminMisuseChecker.isQueue(described.kind())) {
+            throw ShareGroupAdminMisuseChecker.refusal(described.groupId(), "describe");
         }
         return CliCommandResult.of(GroupJson.Described.of(described, lag(described)), out -> print(out, described));
     }

@@ -1,6 +1,6 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ConnectedCommand;
@@ -50,7 +50,7 @@ public final class GroupCommand implements Callable<Integer> {
         @Override
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             List<GroupListing> all = cluster.admin().groups().list();
-            List<GroupListing> groups = ShareGroupCommandGuard.withoutQueues(all);
+            List<GroupListing> groups = ShareGroupAdminMisuseChecker.withoutQueues(all);
             Map<String, OptionalLong> lags = cluster.admin()
                     .groups()
                     .lags(groups.stream().map(GroupListing::groupId).toList());
@@ -93,7 +93,7 @@ public final class GroupCommand implements Callable<Integer> {
                 cluster.admin().groups().delete(group);
             } catch (LograftException refused) {
                 throw refused.code() == ErrorCode.INCONSISTENT_GROUP_PROTOCOL
-                        ? ShareGroupCommandGuard.refusal(group, "delete")
+                        ? ShareGroupAdminMisuseChecker.refusal(group, "delete")
                         : refused;
             }
             return CliCommandResult.of(new CliCommandResult.Deleted(group), "deleted group " + group);

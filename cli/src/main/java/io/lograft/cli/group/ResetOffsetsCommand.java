@@ -1,7 +1,7 @@
 package io.lograft.cli.group;
 
 import io.lograft.broker.report.PartitionOffsetsTextCodec;
-import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
@@ -289,11 +289,11 @@ final class ResetOffsetsCommand extends ConnectedCommand {
     private static void checkUnused(Lograft cluster, String id) {
         cluster.admin().groups().list().stream()
                 .filter(listed -> listed.groupId().equals(id))
-                .filter(listed -> listed.memberCount() > 0 || ShareGroupCommandGuard.isQueue(listed.kind()))
+                .filter(listed -> listed.memberCount() > 0 || ShareGroupAdminMisuseChecker.isQueue(listed.kind()))
                 .findFirst()
                 .ifPresent(listed -> {
-                    if (ShareGroupCommandGuard.isQueue(listed.kind())) {
-                        throw ShareGroupCommandGuard.refusal(id, "reset");
+                    if (ShareGroupAdminMisuseChecker.isQueue(listed.kind())) {
+                        throw ShareGroupAdminMisuseChecker.refusal(id, "reset");
                     }
                     throw new LograftException(
                             ErrorCode.GROUP_NOT_EMPTY,

@@ -28,8 +28,8 @@ final class ConfigTool {
 
     static TranslatedKafkaCommand configs(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = CONFIGS.parse(arguments, lookups);
-        List<ConfigEntity> entities = ConfigEntity.of(line);
-        ConfigEntity first = entities.get(0);
+        List<ConfigToolEntity> entities = ConfigToolEntity.of(line);
+        ConfigToolEntity first = entities.get(0);
         if (line.action("alter", "describe").equals("describe")) {
             List.of("add-config", "add-config-file", "delete-config").forEach(name -> line.atMostOne("describe", name));
             return TranslatedKafkaCommand.by(

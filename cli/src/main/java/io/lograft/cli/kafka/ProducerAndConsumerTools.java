@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import static io.lograft.cli.kafka.ClientConfigTranslator.AUTOMATIC_REASON;
+import static io.lograft.cli.kafka.KafkaToolClientConfigTranslator.AUTOMATIC_REASON;
 import static io.lograft.cli.kafka.TranslatedKafkaCommand.step;
 
 import io.lograft.cli.kafka.TranslatedKafkaCommand.Output;
@@ -82,7 +82,7 @@ final class ProducerAndConsumerTools {
         String topic = line.required("topic");
         KafkaToolCommandLine.Command command = line.command("produce", topic);
         addReaderOptions(line, command, properties(line.one("reader-config"), line.all("property"), lookups));
-        ClientConfigTranslator producer = new ClientConfigTranslator(line);
+        KafkaToolClientConfigTranslator producer = new KafkaToolClientConfigTranslator(line);
         producer.checkRecordsAreTheSame();
         producer.addProducerOptions(command);
         command.with(
@@ -136,7 +136,7 @@ final class ProducerAndConsumerTools {
             throw new KafkaToolUsageException("kafka-console-consumer.sh needs --topic or --include, and not both");
         }
         line.ignoreWith("offset", "from-beginning");
-        ClientConfigTranslator consumer = new ClientConfigTranslator(line);
+        KafkaToolClientConfigTranslator consumer = new KafkaToolClientConfigTranslator(line);
         Optional<String> group = group(line, consumer);
         ConsoleConsumerFormatter format = format(line, lookups);
         KafkaToolCommandLine.Command command = line.command("consume")
@@ -159,7 +159,7 @@ final class ProducerAndConsumerTools {
     }
 
     /** Unlike {@code lograft consume}, Kafka's consumer reads uncommitted records by default. */
-    private static String isolation(KafkaToolCommandLine line, ClientConfigTranslator consumer) {
+    private static String isolation(KafkaToolCommandLine line, KafkaToolClientConfigTranslator consumer) {
         Optional<String> setting = consumer.take("isolation.level");
         String level = line.one("isolation-level").or(() -> setting).orElse("read_uncommitted");
         return switch (level.toLowerCase(Locale.ROOT)) {
@@ -171,7 +171,7 @@ final class ProducerAndConsumerTools {
         };
     }
 
-    static Optional<String> group(KafkaToolCommandLine line, ClientConfigTranslator consumer) {
+    static Optional<String> group(KafkaToolCommandLine line, KafkaToolClientConfigTranslator consumer) {
         Optional<String> setting = consumer.take("group.id").filter(id -> !id.isEmpty());
         Optional<String> option = line.one("group");
         if (option.isPresent() && setting.isPresent() && !option.equals(setting)) {
@@ -182,7 +182,7 @@ final class ProducerAndConsumerTools {
     }
 
     private static boolean isFromBeginning(
-            KafkaToolCommandLine line, ClientConfigTranslator consumer, boolean hasGroup) {
+            KafkaToolCommandLine line, KafkaToolClientConfigTranslator consumer, boolean hasGroup) {
         Optional<String> setting = consumer.take("auto.offset.reset").map(value -> value.toLowerCase(Locale.ROOT));
         // Without a group nothing is committed, so an option may override the setting.
         if (!hasGroup && (line.has("offset") || line.has("from-beginning"))) {
@@ -221,7 +221,7 @@ final class ProducerAndConsumerTools {
 
     static TranslatedKafkaCommand measureProducer(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = PRODUCER_PERFORMANCE.parse(arguments, lookups);
-        ClientConfigTranslator producer = new ClientConfigTranslator(line);
+        KafkaToolClientConfigTranslator producer = new KafkaToolClientConfigTranslator(line);
         double rate = number("--throughput", line.one("throughput").orElse("-1"));
         KafkaToolCommandLine.Command command = line.command("perf", "produce", line.required("topic"))
                 .with("--records", line.required("num-records"))
@@ -240,7 +240,8 @@ final class ProducerAndConsumerTools {
     }
 
     /** As in Kafka, a duration alone turns transactions on, with an id that fences no other run. */
-    private static Optional<String> transactionalId(KafkaToolCommandLine line, ClientConfigTranslator producer) {
+    private static Optional<String> transactionalId(
+            KafkaToolCommandLine line, KafkaToolClientConfigTranslator producer) {
         Optional<String> setting = producer.take("transactional.id").filter(id -> !id.isEmpty());
         return line.one("transactional-id")
                 .or(() -> setting)
@@ -249,7 +250,7 @@ final class ProducerAndConsumerTools {
 
     static TranslatedKafkaCommand measureConsumer(List<String> arguments, KafkaToolLookups lookups) {
         KafkaToolCommandLine line = CONSUMER_PERFORMANCE.parse(arguments, lookups);
-        new ClientConfigTranslator(line).noteIgnored();
+        new KafkaToolClientConfigTranslator(line).noteIgnored();
         Optional<String> idleSeconds = line.one("timeout").map(ms -> seconds("--timeout", ms));
         return TranslatedKafkaCommand.of(
                 line,

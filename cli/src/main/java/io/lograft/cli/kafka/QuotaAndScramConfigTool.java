@@ -28,7 +28,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
  * The part of {@code kafka-configs.sh} that describes and alters the quotas of users, clients and IP addresses, and
  * users' SCRAM credentials.
  */
-record QuotaAndScramConfigTool(List<ConfigEntity> entities) {
+record QuotaAndScramConfigTool(List<ConfigToolEntity> entities) {
     private static final Pattern CREDENTIAL = Pattern.compile("(?s)(?:iterations=(-1|[0-9]{1,9}),)?password=(.+)");
     private static final int ITERATIONS = 4096;
 
@@ -60,7 +60,7 @@ record QuotaAndScramConfigTool(List<ConfigEntity> entities) {
                 && !entities.get(0).isDefault();
     }
 
-    private static ClientQuotaFilterComponent component(ConfigEntity entity) {
+    private static ClientQuotaFilterComponent component(ConfigToolEntity entity) {
         if (entity.isDefault()) {
             return ClientQuotaFilterComponent.ofDefaultEntity(type(entity));
         }
@@ -69,7 +69,7 @@ record QuotaAndScramConfigTool(List<ConfigEntity> entities) {
                 .orElseGet(() -> ClientQuotaFilterComponent.ofEntityType(type(entity)));
     }
 
-    private static String type(ConfigEntity entity) {
+    private static String type(ConfigToolEntity entity) {
         return entity.type().equals("clients") ? ClientQuotaEntity.CLIENT_ID : entity.singular();
     }
 

@@ -25,7 +25,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** The part of {@code kafka-configs.sh} that describes and alters the settings of topics, brokers and groups. */
-record TopicBrokerGroupConfigTool(ConfigEntity entity) {
+record TopicBrokerGroupConfigTool(ConfigToolEntity entity) {
     /** Returns the work that prints the entity's dynamic settings, or all its effective ones. */
     Work description(boolean isAll) {
         return (clients, out) -> {
@@ -73,7 +73,7 @@ record TopicBrokerGroupConfigTool(ConfigEntity entity) {
                                 .names())
                         .stream()
                         .sorted();
-            case BROKER -> Stream.concat(brokerIds(clients), Stream.of(ConfigEntity.DEFAULT));
+            case BROKER -> Stream.concat(brokerIds(clients), Stream.of(ConfigToolEntity.DEFAULT));
             case GROUP ->
                 await(clients.admin().listGroups().all()).stream()
                         .map(GroupListing::groupId)
@@ -92,7 +92,7 @@ record TopicBrokerGroupConfigTool(ConfigEntity entity) {
      */
     private ConfigResource resource(KafkaToolClients clients, String name) {
         if (entity.type().startsWith("broker")
-                && !name.equals(ConfigEntity.DEFAULT)
+                && !name.equals(ConfigToolEntity.DEFAULT)
                 && brokerIds(clients).noneMatch(name::equals)) {
             throw new CliFailure(
                     "UNKNOWN_BROKER",
@@ -126,7 +126,7 @@ record TopicBrokerGroupConfigTool(ConfigEntity entity) {
     }
 
     private String heading(String name, boolean isAll) {
-        return name.equals(ConfigEntity.DEFAULT)
+        return name.equals(ConfigToolEntity.DEFAULT)
                 ? "Default configs for " + entity.type() + " in the cluster are:"
                 : (isAll ? "All" : "Dynamic") + " configs for " + entity.singular() + " " + name + " are:";
     }
@@ -139,7 +139,7 @@ record TopicBrokerGroupConfigTool(ConfigEntity entity) {
         return switch (type()) {
             case TOPIC -> ConfigSource.DYNAMIC_TOPIC_CONFIG;
             case BROKER ->
-                name.equals(ConfigEntity.DEFAULT)
+                name.equals(ConfigToolEntity.DEFAULT)
                         ? ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
                         : ConfigSource.DYNAMIC_BROKER_CONFIG;
             case BROKER_LOGGER -> ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG;

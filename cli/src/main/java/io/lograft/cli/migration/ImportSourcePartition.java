@@ -1,6 +1,6 @@
 package io.lograft.cli.migration;
 
-import io.lograft.cli.migration.files.DamagedLogException;
+import io.lograft.cli.migration.files.DamagedImportSegmentException;
 import io.lograft.cli.migration.files.ImportedReplicaSummary;
 import io.lograft.cli.migration.files.KafkaReplicaBatchReader;
 import io.lograft.cli.migration.files.KafkaReplicaFiles;
@@ -105,7 +105,7 @@ record ImportSourcePartition(ImportedReplicaSummary best, List<KafkaReplicaFiles
         private final boolean skipsDamage;
         private KafkaReplicaBatchReader batches;
         private long nextOffset;
-        private DamagedLogException damage;
+        private DamagedImportSegmentException damage;
         private boolean isSkipping;
 
         private Reader(long fromOffset, boolean skipsDamage) {
@@ -114,7 +114,7 @@ record ImportSourcePartition(ImportedReplicaSummary best, List<KafkaReplicaFiles
             batches = KafkaReplicaBatchReader.of(best.copy(), fromOffset);
         }
 
-        /** The next batch, null at the end. Throws {@link DamagedLogException} where no copy has it. */
+        /** The next batch, null at the end. Throws {@link DamagedImportSegmentException} where no copy has it. */
         RecordBatch next() throws IOException {
             while (true) {
                 try {
@@ -126,7 +126,7 @@ record ImportSourcePartition(ImportedReplicaSummary best, List<KafkaReplicaFiles
                     if (damage == null || isSkipping || nextOffset >= endOffset()) {
                         return null;
                     }
-                } catch (DamagedLogException e) {
+                } catch (DamagedImportSegmentException e) {
                     damage = e;
                     damages.add(e.getMessage());
                 }

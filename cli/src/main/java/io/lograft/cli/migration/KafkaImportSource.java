@@ -1,7 +1,7 @@
 package io.lograft.cli.migration;
 
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.migration.files.DamagedLogException;
+import io.lograft.cli.migration.files.DamagedImportSegmentException;
 import io.lograft.cli.migration.files.KafkaConsumerOffsetsReader;
 import io.lograft.cli.migration.files.KafkaLogDirectory;
 import io.lograft.cli.migration.files.KafkaReplicaFiles;
@@ -92,7 +92,7 @@ final class KafkaImportSource implements AutoCloseable {
         for (KafkaReplicaFiles copy : best(OFFSETS, committing)) {
             try {
                 groups.read(copy, committing);
-            } catch (DamagedLogException e) {
+            } catch (DamagedImportSegmentException e) {
                 gaps.add(new Gap("", e.getMessage() + "; offsets of groups may be missing or old"));
             }
         }

@@ -55,7 +55,7 @@ final class PerfConsumeCommand implements Callable<Integer> {
     private int idleSeconds;
 
     @Mixin
-    private BrokerCpuOptions cpuOptions;
+    private PerfCpuSamplingOptions cpuOptions;
 
     @Override
     public Integer call() {

@@ -16,7 +16,7 @@ final class PerfConsumeRun {
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final Consumer consumer;
-    private final OffsetContinuityVerifier offsets;
+    private final PerfOffsetContinuityVerifier offsets;
     private final PerfPayloadVerifier payloads;
     private final long expected;
     private final boolean isWhole;
@@ -40,7 +40,7 @@ final class PerfConsumeRun {
         begins.forEach((partition, offset) -> first[partition.partition()] = offset);
         this.expected = recordsMax > 0 ? recordsMax : present;
         this.isWhole = expected >= present;
-        this.offsets = new OffsetContinuityVerifier(first);
+        this.offsets = new PerfOffsetContinuityVerifier(first);
         this.payloads = isVerifying ? new PerfPayloadVerifier() : null;
     }
 
@@ -102,7 +102,7 @@ final class PerfConsumeRun {
         return firstRecordSeconds;
     }
 
-    OffsetContinuityVerifier offsets() {
+    PerfOffsetContinuityVerifier offsets() {
         return offsets;
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.cli.perf;
 
-import io.lograft.cli.load.RecordSequenceVerifier;
+import io.lograft.cli.load.LoadTestSequenceVerifier;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class PerfPayloadVerifier {
     private final PerfPayload payload = new PerfPayload();
-    private final Map<Integer, RecordSequenceVerifier> runs = new LinkedHashMap<>();
+    private final Map<Integer, LoadTestSequenceVerifier> runs = new LinkedHashMap<>();
     private long corrupt;
     private long duplicates;
     private long outOfOrder;
@@ -23,7 +23,8 @@ final class PerfPayloadVerifier {
             corrupt++;
             return;
         }
-        RecordSequenceVerifier run = runs.computeIfAbsent(PerfPayload.runId(value), id -> new RecordSequenceVerifier());
+        LoadTestSequenceVerifier run =
+                runs.computeIfAbsent(PerfPayload.runId(value), id -> new LoadTestSequenceVerifier());
         int sequence = (int) PerfPayload.sequence(value);
         duplicates += run.add(sequence) ? 0 : 1;
         outOfOrder += run.follow(partition, sequence) == sequence ? 0 : 1;
@@ -51,7 +52,7 @@ final class PerfPayloadVerifier {
     /** Sequence numbers that were not seen although a later one of the run was; of use once everything was read. */
     long missing() {
         return runs.values().stream()
-                .mapToLong(RecordSequenceVerifier::gapCount)
+                .mapToLong(LoadTestSequenceVerifier::gapCount)
                 .sum();
     }
 

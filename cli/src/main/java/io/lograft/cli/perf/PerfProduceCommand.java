@@ -92,7 +92,7 @@ final class PerfProduceCommand implements Callable<Integer> {
     private PerfProducerOptions writeOptions;
 
     @Mixin
-    private BrokerCpuOptions cpuOptions;
+    private PerfCpuSamplingOptions cpuOptions;
 
     @Override
     public Integer call() throws IOException {

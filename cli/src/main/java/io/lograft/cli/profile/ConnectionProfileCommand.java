@@ -1,9 +1,9 @@
 package io.lograft.cli.profile;
 
 import io.lograft.cli.CliCommandResult;
+import io.lograft.cli.CliConnectionResolver;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.ConnectionResolver;
 import io.lograft.cli.ParentOnlyCommand;
 import io.lograft.cli.TextTable;
 import io.lograft.client.Credentials;
@@ -76,7 +76,7 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
                                 + " digit, unlike '" + name + "'");
             }
             // The variables are left out, as they may belong to another cluster.
-            ConnectionResolver typed = context.connection();
+            CliConnectionResolver typed = context.connection();
             String bootstrap = typed.bootstrapOption()
                     .orElseThrow(() -> new CliFailure(CliFailure.USAGE, "missing: '--bootstrap HOST:PORT'"));
             CliContext.checkBootstrap(bootstrap);
@@ -169,10 +169,10 @@ public final class ConnectionProfileCommand extends ParentOnlyCommand {
     }
 
     private static void noteVariable(CliContext context) {
-        ConnectionResolver.profileVariable(context.environment())
+        CliConnectionResolver.profileVariable(context.environment())
                 .ifPresent(name -> context.err()
                         .println("note: LOGRAFT_PROFILE is set, so commands without --profile use " + name));
-        ConnectionResolver.bootstrapVariable(context.environment())
+        CliConnectionResolver.bootstrapVariable(context.environment())
                 .ifPresent(address -> context.err()
                         .println("note: LOGRAFT_BOOTSTRAP is set, so commands without --profile ask " + address));
     }

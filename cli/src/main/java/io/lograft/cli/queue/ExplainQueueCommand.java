@@ -43,7 +43,7 @@ final class ExplainQueueCommand extends QueueSubcommand {
         return CliCommandResult.of(json, out -> {
             ExplainCommandOutput.of(subject, findings).text().accept(out);
             if (!holdups.isEmpty()) {
-                out.print(QueueTableFormatter.blockedRecords(holdups, nowMs));
+                out.print(QueueTextTableFormatter.blockedRecords(holdups, nowMs));
             } else if (key != null) {
                 // A leader reads its log only as far as workers ask for records.
                 out.println("no record with that key is unfinished, among those that the queue has read so far");

@@ -80,7 +80,7 @@ public final class QueueCommands extends ParentOnlyCommand {
             record Created(@Json.Flat QueueJson.DescribedQueue queue, boolean created) {}
             Created json = new Created(QueueJson.queue(now), isCreated);
             return isCreated
-                    ? CliCommandResult.of(json, out -> QueueTableFormatter.printSummary(out, "created ", now))
+                    ? CliCommandResult.of(json, out -> QueueTextTableFormatter.printSummary(out, "created ", now))
                     : CliCommandResult.of(json, "queue " + queue + " exists already");
         }
     }
@@ -117,7 +117,7 @@ public final class QueueCommands extends ParentOnlyCommand {
             }
             QueueDescription now = cluster.queues().describe(queue);
             return CliCommandResult.of(
-                    QueueJson.queue(now), out -> QueueTableFormatter.printSummary(out, "changed ", now));
+                    QueueJson.queue(now), out -> QueueTextTableFormatter.printSummary(out, "changed ", now));
         }
     }
 
@@ -133,7 +133,7 @@ public final class QueueCommands extends ParentOnlyCommand {
             List<QueueJson.ListedQueue> rows = queues.list().stream()
                     .map(listed -> QueueJson.listed(queues, listed))
                     .toList();
-            return CliCommandResult.of(rows, QueueTableFormatter.queues(rows))
+            return CliCommandResult.of(rows, QueueTextTableFormatter.queues(rows))
                     .then(() -> rows.forEach(row -> row.failure()
                             .ifPresent(why -> context.err().println("warning: " + row.queue() + ": " + why))));
         }
@@ -152,9 +152,9 @@ public final class QueueCommands extends ParentOnlyCommand {
         protected CliCommandResult run(CliContext context, Lograft cluster) {
             QueueDescription described = cluster.queues().describe(queue);
             return CliCommandResult.of(QueueJson.queue(described), out -> {
-                QueueTableFormatter.print(out, described);
+                QueueTextTableFormatter.print(out, described);
                 if (hasSettings) {
-                    out.print(QueueTableFormatter.settings(described));
+                    out.print(QueueTextTableFormatter.settings(described));
                 }
             });
         }

@@ -1,6 +1,6 @@
 package io.lograft.cli.quickstart;
 
-import io.lograft.cli.load.RecordSequenceVerifier;
+import io.lograft.cli.load.LoadTestSequenceVerifier;
 import io.lograft.model.Amount;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ final class QuickstartRecordVerifier {
     private static final int EXAMPLES_MAX = 5;
 
     private final List<String> lines;
-    private final RecordSequenceVerifier numbers = new RecordSequenceVerifier();
+    private final LoadTestSequenceVerifier numbers = new LoadTestSequenceVerifier();
     private final Map<Integer, Integer> repeats = new HashMap<>();
     private final Map<String, Integer> laneOfKey = new HashMap<>();
     private final List<String> faults = new ArrayList<>();

@@ -1,6 +1,6 @@
 package io.lograft.cli.topic;
 
-import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.broker.text.TerminalEscaper;
 import io.lograft.cli.CliCommandResult;
 import io.lograft.cli.CliContext;
@@ -256,7 +256,7 @@ public final class TopicCommand extends ParentOnlyCommand {
          */
         private void warnOfQueues(CliContext context, Lograft cluster) {
             try {
-                ShareGroupCommandGuard.orderWarning(cluster.admin(), name)
+                ShareGroupAdminMisuseChecker.orderWarning(cluster.admin(), name)
                         .ifPresent(warning -> context.err().println("warning: " + warning));
             } catch (LograftException unknown) {
                 context.err().println("note: queues were not checked for order by key: " + unknown.getMessage());

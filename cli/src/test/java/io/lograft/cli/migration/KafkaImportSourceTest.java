@@ -14,7 +14,7 @@ import io.lograft.broker.log.journal.JournalWrite;
 import io.lograft.broker.log.journal.JournaledSegmentMark;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.migration.files.DamagedLogException;
+import io.lograft.cli.migration.files.DamagedImportSegmentException;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.record.BatchBuilder;
@@ -123,7 +123,7 @@ class KafkaImportSourceTest {
         try (KafkaImportSource source = KafkaImportSource.open(List.of(root.resolve("a"), root.resolve("c")))) {
             ImportSourcePartition partition = partition(source);
             assertThatThrownBy(() -> values(partition, 0, false))
-                    .isInstanceOf(DamagedLogException.class)
+                    .isInstanceOf(DamagedImportSegmentException.class)
                     .hasMessageContaining("orders-0/00000000000000000000.log is damaged at position 101, offset 5");
             assertThat(values(partition, 0, true)).hasSize(5);
         }

@@ -10,7 +10,7 @@ class AuditTest {
 
     @Test
     void denseOffsetsAreClean() {
-        OffsetContinuityVerifier audit = new OffsetContinuityVerifier(new long[] {5, 0});
+        PerfOffsetContinuityVerifier audit = new PerfOffsetContinuityVerifier(new long[] {5, 0});
         audit.read(0, 5);
         audit.read(1, 0);
         audit.read(0, 6);
@@ -21,7 +21,7 @@ class AuditTest {
 
     @Test
     void gapsAndRepeatsAreCounted() {
-        OffsetContinuityVerifier audit = new OffsetContinuityVerifier(new long[] {5});
+        PerfOffsetContinuityVerifier audit = new PerfOffsetContinuityVerifier(new long[] {5});
         audit.read(0, 7);
         audit.read(0, 7);
         audit.read(0, 6);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.app.MirrorClientConfigReader;
-import io.lograft.broker.kafka.source.KafkaSourceCluster;
+import io.lograft.broker.kafka.source.KafkaMirrorSourceClient;
 import io.lograft.client.tls.LiveKeys;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
@@ -87,7 +87,7 @@ final class MirrorOverTlsTest {
         Mirror.Source source = new Mirror.Source("127.0.0.1:" + listener.getLocalPort(), "kcat.conf", "");
         return catchThrowable(() -> {
             Files.writeString(files.resolve(source.configFile()), "security.protocol=ssl\n" + lines);
-            try (KafkaSourceCluster cluster = new KafkaSourceCluster(
+            try (KafkaMirrorSourceClient cluster = new KafkaMirrorSourceClient(
                     source, new MirrorClientConfigReader(Optional.of(files.toString())).read(source))) {
                 cluster.await(cluster.view());
             }

@@ -35,7 +35,7 @@ public final class CooperativeStickyAssignor implements Assignor {
             return Map.of();
         }
         StickyAssignorOwnership claims = StickyAssignorOwnership.of(partitionCounts, members);
-        Map<String, List<String>> readers = SubscribedMembers.byTopic(partitionCounts, members, members.keySet());
+        Map<String, List<String>> readers = AssignorMemberSorter.byTopic(partitionCounts, members, members.keySet());
         Map<String, Integer> counts = new HashMap<>();
         readers.keySet().forEach(topic -> counts.put(topic, partitionCounts.get(topic)));
         boolean isEqual = members.values().stream()
@@ -43,7 +43,7 @@ public final class CooperativeStickyAssignor implements Assignor {
                         .distinct()
                         .count()
                 == 1;
-        return SubscribedMembers.ordered(
+        return AssignorMemberSorter.ordered(
                 isEqual
                         ? new UniformStickyAssignment(counts, claims).assign()
                         : withoutMoving(new GeneralStickyAssignment(counts, readers, claims).assign(), members));

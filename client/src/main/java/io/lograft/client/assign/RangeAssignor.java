@@ -23,9 +23,9 @@ public final class RangeAssignor implements Assignor {
     @Override
     public Map<String, List<TopicPartition>> assign(
             Map<String, Integer> partitionCounts, Map<String, MemberSubscription> members) {
-        List<String> order = SubscribedMembers.staticFirst(members);
-        Map<String, List<TopicPartition>> assignment = SubscribedMembers.emptyAssignment(order);
-        SubscribedMembers.byTopic(partitionCounts, members, order).forEach((topic, readers) -> {
+        List<String> order = AssignorMemberSorter.staticFirst(members);
+        Map<String, List<TopicPartition>> assignment = AssignorMemberSorter.emptyAssignment(order);
+        AssignorMemberSorter.byTopic(partitionCounts, members, order).forEach((topic, readers) -> {
             int count = partitionCounts.get(topic);
             int next = 0;
             for (int i = 0; i < readers.size(); i++) {
@@ -35,6 +35,6 @@ public final class RangeAssignor implements Assignor {
                 }
             }
         });
-        return SubscribedMembers.ordered(assignment);
+        return AssignorMemberSorter.ordered(assignment);
     }
 }

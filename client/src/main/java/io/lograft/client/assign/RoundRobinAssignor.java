@@ -22,11 +22,11 @@ public final class RoundRobinAssignor implements Assignor {
     @Override
     public Map<String, List<TopicPartition>> assign(
             Map<String, Integer> partitionCounts, Map<String, MemberSubscription> members) {
-        List<String> order = SubscribedMembers.staticFirst(members);
-        Map<String, List<TopicPartition>> assignment = SubscribedMembers.emptyAssignment(order);
+        List<String> order = AssignorMemberSorter.staticFirst(members);
+        Map<String, List<TopicPartition>> assignment = AssignorMemberSorter.emptyAssignment(order);
         int turn = 0;
         for (String topic :
-                SubscribedMembers.byTopic(partitionCounts, members, order).keySet()) {
+                AssignorMemberSorter.byTopic(partitionCounts, members, order).keySet()) {
             for (int partition = 0; partition < partitionCounts.get(topic); partition++) {
                 while (!members.get(order.get(turn)).topics().contains(topic)) {
                     turn = (turn + 1) % order.size();
@@ -35,6 +35,6 @@ public final class RoundRobinAssignor implements Assignor {
                 turn = (turn + 1) % order.size();
             }
         }
-        return SubscribedMembers.ordered(assignment);
+        return AssignorMemberSorter.ordered(assignment);
     }
 }

@@ -31,7 +31,7 @@ record StickyAssignorOwnership(
         int newest = -1;
         for (Map.Entry<String, MemberSubscription> entry : members.entrySet()) {
             String member = entry.getKey();
-            int generation = SubscribedMembers.generation(entry.getValue());
+            int generation = AssignorMemberSorter.generation(entry.getValue());
             newest = Math.max(newest, generation);
             owned.put(member, new ArrayList<>());
             for (TopicPartition partition : entry.getValue().owned()) {
@@ -39,7 +39,7 @@ record StickyAssignorOwnership(
                     continue;
                 }
                 String other = owners.get(partition);
-                int othersGeneration = other == null ? -1 : SubscribedMembers.generation(members.get(other));
+                int othersGeneration = other == null ? -1 : AssignorMemberSorter.generation(members.get(other));
                 if (other != null && generation == othersGeneration) {
                     disputed.add(partition);
                 } else if (other == null || generation > othersGeneration) {
@@ -58,7 +58,7 @@ record StickyAssignorOwnership(
         Map<TopicPartition, String> former = new HashMap<>();
         Map<TopicPartition, Integer> generations = new HashMap<>();
         members.forEach((member, subscription) -> {
-            int generation = SubscribedMembers.generation(subscription);
+            int generation = AssignorMemberSorter.generation(subscription);
             for (TopicPartition partition : generation < newest ? subscription.owned() : List.<TopicPartition>of()) {
                 if (!generations.containsKey(partition) || generation > generations.get(partition)) {
                     generations.put(partition, generation);

@@ -7,5 +7,5 @@ package io.lograft.client.core;
 @FunctionalInterface
 public interface ClientCallRouter<R> {
     /** Finds the brokers, sends the request once, and reports the result to {@code retries}. */
-    void attempt(CallRetryLoop<R> retries);
+    void attempt(ClientCallRetryLoop<R> retries);
 }

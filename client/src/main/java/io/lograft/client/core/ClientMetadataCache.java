@@ -29,7 +29,7 @@ public final class ClientMetadataCache {
     }
 
     /** Applies an update from the metadata subscription. */
-    public Outcome apply(MetadataUpdate update) {
+    public Outcome apply(ClientMetadataUpdate update) {
         if (!view.isEmpty() && !view.clusterId().equals(update.clusterId())) {
             return Outcome.OTHER_CLUSTER;
         }

@@ -116,7 +116,7 @@ public final class Delivery {
      * {@link QueueOptions#withReceipts}.
      */
     public String receipt() {
-        return new LeaseReceipt(
+        return new QueueLeaseReceipt(
                         member,
                         record.topicPartition(),
                         record.offset(),

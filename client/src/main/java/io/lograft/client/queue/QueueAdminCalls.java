@@ -191,7 +191,7 @@ final class QueueAdminCalls {
                 });
     }
 
-    void settle(String queue, LeaseReceipt receipt, QueueWorkerDecision verdict) {
+    void settle(String queue, QueueLeaseReceipt receipt, QueueWorkerDecision verdict) {
         QueueWorkerEffect.SettledRange range =
                 new QueueWorkerEffect.SettledRange(receipt.offset(), receipt.offset(), verdict);
         SettleRecordsRequest request = SettleRecordsRequest.newBuilder()

@@ -5,9 +5,9 @@ import io.lograft.client.LograftException;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
+import io.lograft.client.transport.queue.ClientQueueWorkerSettings;
 import io.lograft.client.transport.queue.LeasedRecord;
 import io.lograft.client.transport.queue.QueueWorkerRuntime;
-import io.lograft.client.transport.queue.QueueWorkerSettings;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.record.BatchHeader;
@@ -56,7 +56,7 @@ public final class QueueConsumer implements AutoCloseable {
     // Written under this object's lock.
     private volatile QueueWorkerRuntime runtime;
     private volatile boolean isClosing;
-    private QueueHandlerThreads handlers;
+    private QueueConsumerHandlerThreads handlers;
     private boolean isRenewing;
 
     /** Creates the application's {@code ConsumerRecord} from a decoded record. */
@@ -88,7 +88,7 @@ public final class QueueConsumer implements AutoCloseable {
         }
         DescribeQueueResponse found = queues.forWorker(queue, List.copyOf(topics));
         ReadMemory memory = options.memory;
-        QueueWorkerSettings settings = new QueueWorkerSettings(
+        ClientQueueWorkerSettings settings = new ClientQueueWorkerSettings(
                 queue,
                 member,
                 options.clientId,
@@ -96,7 +96,7 @@ public final class QueueConsumer implements AutoCloseable {
                 found.getMetadataIndex(),
                 options.recordsMax,
                 options.hasReceipts,
-                new QueueWorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
+                new ClientQueueWorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
         QueueWorkerRuntime started = new QueueWorkerRuntime(
                 session, settings, QueueAdminCalls::exception, warning -> warningListener.accept(warning));
         if (isRenewing) {
@@ -200,7 +200,7 @@ public final class QueueConsumer implements AutoCloseable {
      * closed, by another thread or by a handler. An interrupt of the calling thread closes the worker too.
      */
     public void process(int concurrency, QueueHandler handler) {
-        runHandlers(concurrency, QueueHandlerThreads.awaitingSends(handler));
+        runHandlers(concurrency, QueueConsumerHandlerThreads.awaitingSends(handler));
     }
 
     private void runHandlers(int concurrency, QueueHandler handler) {
@@ -208,7 +208,8 @@ public final class QueueConsumer implements AutoCloseable {
             throw new IllegalArgumentException("concurrency " + concurrency + " is not positive");
         }
         QueueWorkerRuntime running = subscribed();
-        QueueHandlerThreads threads = new QueueHandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), handler);
+        QueueConsumerHandlerThreads threads =
+                new QueueConsumerHandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), handler);
         synchronized (this) {
             if (handlers != null) {
                 throw new IllegalStateException("the worker processes records already");
@@ -235,7 +236,7 @@ public final class QueueConsumer implements AutoCloseable {
      * records are in progress at once.
      */
     public void processAsync(int concurrency, AsyncQueueHandler handler) {
-        runHandlers(concurrency, QueueHandlerThreads.awaiting(handler));
+        runHandlers(concurrency, QueueConsumerHandlerThreads.awaiting(handler));
     }
 
     public boolean isClosed() {
@@ -256,7 +257,7 @@ public final class QueueConsumer implements AutoCloseable {
     public void close(Duration timeout) {
         checkMayBlock();
         long deadlineMs = ClientLoop.nowMs() + Math.min(TimeUnit.MILLISECONDS.convert(timeout), WAIT_MS_MAX);
-        QueueHandlerThreads threads;
+        QueueConsumerHandlerThreads threads;
         boolean isFirst;
         synchronized (this) {
             threads = handlers;

@@ -332,7 +332,7 @@ public final class Queues {
         Set<TopicPartition> partitions = Set.copyOf(QueueAdminCalls.partitions(view, found.getTopicsList()));
         List<Redriven> parts = new ArrayList<>();
         try (Consumer consumer = consumers.apply(queue + ".redrive")) {
-            DeadLetterOffsetReader.read(consumer, queue, topic, timeoutMs, (source, offsets) -> {
+            DeadLetterSourceOffsetReader.read(consumer, queue, topic, timeoutMs, (source, offsets) -> {
                 boolean isThere = partitions.contains(source.partition()) && source.isIn(view);
                 parts.add(
                         new Redriven(offsets.size(), isThere ? redrive(queue, found, source.partition(), offsets) : 0));
@@ -411,7 +411,7 @@ public final class Queues {
 
     /** Settles a record by its {@link Delivery#receipt}. Throws with LEASE_LOST if the lease has ended. */
     public void settle(String queue, String receipt, DeliveryOutcome outcome) {
-        LeaseReceipt lease = LeaseReceipt.parse(receipt);
+        QueueLeaseReceipt lease = QueueLeaseReceipt.parse(receipt);
         outcome.checkBackoff(lease.retentionMs());
         calls.settle(queue, lease, outcome.decision);
     }

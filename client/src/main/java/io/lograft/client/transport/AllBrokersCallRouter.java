@@ -1,6 +1,6 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.CallRetryLoop;
+import io.lograft.client.core.ClientCallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -33,7 +33,7 @@ final class AllBrokersCallRouter<Q, R> implements ClientCallRouter<Map<Integer, 
     }
 
     @Override
-    public void attempt(CallRetryLoop<Map<Integer, R>> retries) {
+    public void attempt(ClientCallRetryLoop<Map<Integer, R>> retries) {
         if (!metadata.view().isEmpty()) {
             sendToAll(retries);
             return;
@@ -48,7 +48,7 @@ final class AllBrokersCallRouter<Q, R> implements ClientCallRouter<Map<Integer, 
         });
     }
 
-    private void awaitBrokers(CallRetryLoop<Map<Integer, R>> retries) {
+    private void awaitBrokers(ClientCallRetryLoop<Map<Integer, R>> retries) {
         metadata.await(view -> !view.isEmpty(), retries.leftMs()).thenAccept(known -> {
             if (known.failure() != null) {
                 retries.giveUp(known.failure());
@@ -58,7 +58,7 @@ final class AllBrokersCallRouter<Q, R> implements ClientCallRouter<Map<Integer, 
         });
     }
 
-    private void sendToAll(CallRetryLoop<Map<Integer, R>> retries) {
+    private void sendToAll(ClientCallRetryLoop<Map<Integer, R>> retries) {
         Failure earlier = lastFailure;
         lastFailure = null;
         Map<Integer, R> responses = new TreeMap<>();
@@ -81,7 +81,7 @@ final class AllBrokersCallRouter<Q, R> implements ClientCallRouter<Map<Integer, 
         oneEnded(retries, responses);
     }
 
-    private void oneEnded(CallRetryLoop<Map<Integer, R>> retries, Map<Integer, R> responses) {
+    private void oneEnded(ClientCallRetryLoop<Map<Integer, R>> retries, Map<Integer, R> responses) {
         if (--pending > 0) {
             return;
         }

@@ -1,6 +1,6 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.CallRetryLoop;
+import io.lograft.client.core.ClientCallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.Backoff;
@@ -45,7 +45,7 @@ final class AnyBrokerCallRouter {
         }
 
         @Override
-        public void attempt(CallRetryLoop<R> retries) {
+        public void attempt(ClientCallRetryLoop<R> retries) {
             List<ServerAddress> candidates = connections.candidates();
             int first = Math.max(0, candidates.indexOf(lastGood));
             ServerAddress address = candidates.get((first + retries.count() - 1) % candidates.size());
@@ -65,7 +65,7 @@ final class AnyBrokerCallRouter {
                     });
         }
 
-        private void tryNextOrAccept(CallRetryLoop<R> retries, int candidateCount) {
+        private void tryNextOrAccept(ClientCallRetryLoop<R> retries, int candidateCount) {
             if (retries.count() < candidateCount && retries.leftMs() > 1) {
                 retries.next();
             } else {
@@ -73,7 +73,8 @@ final class AnyBrokerCallRouter {
             }
         }
 
-        private void onFailure(CallRetryLoop<R> retries, ServerAddress address, Failure failure, int candidateCount) {
+        private void onFailure(
+                ClientCallRetryLoop<R> retries, ServerAddress address, Failure failure, int candidateCount) {
 
             lastCause = failure.after(lastCause);
             int count = retries.count();
@@ -92,7 +93,7 @@ final class AnyBrokerCallRouter {
         /**
          * Summarizes all attempts. It keeps the last error code, because a change that timed out may have been applied.
          */
-        private Failure ofAll(CallRetryLoop<R> retries, ServerAddress address, Failure failure) {
+        private Failure ofAll(ClientCallRetryLoop<R> retries, ServerAddress address, Failure failure) {
             String last = "no broker could answer; the last one asked, " + address + ": ";
             String before = lastCause.code() == failure.code() ? "" : "; before that: " + lastCause;
             return failure.withPrefix(last)
@@ -100,7 +101,7 @@ final class AnyBrokerCallRouter {
                     .withDetail(Failure.ADDRESS, address);
         }
 
-        private String unknownOutcomeHint(CallRetryLoop<R> retries, Failure last) {
+        private String unknownOutcomeHint(ClientCallRetryLoop<R> retries, Failure last) {
             return retries.mayBeDone() || last.code() == ErrorCode.REQUEST_TIMED_OUT
                     ? "; if this was a change, it may have been made"
                     : "";

@@ -35,8 +35,8 @@ public final class ClientConnectionPool {
 
     private final ClientLoop loop;
     private final List<ServerAddress> bootstrap;
-    private final ChannelSecurity security;
-    private final Map<ServerAddress, BrokerConnection> connections = new LinkedHashMap<>();
+    private final ClientChannelSecurity security;
+    private final Map<ServerAddress, ClientToBrokerConnection> connections = new LinkedHashMap<>();
     private final Map<String, MethodDescriptor<?, ?>> relayed = new HashMap<>();
     private ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
     private Map<Integer, ServerAddress> external = Map.of();
@@ -48,7 +48,7 @@ public final class ClientConnectionPool {
      */
     private final ClientConnectionPool owner;
 
-    ClientConnectionPool(ClientLoop loop, List<ServerAddress> bootstrap, ChannelSecurity security) {
+    ClientConnectionPool(ClientLoop loop, List<ServerAddress> bootstrap, ClientChannelSecurity security) {
         this.owner = this;
         this.security = security;
         this.loop = loop;
@@ -56,7 +56,7 @@ public final class ClientConnectionPool {
     }
 
     /** Uses the channels of another, and adds the headers of {@code security} to each call. */
-    ClientConnectionPool(ClientConnectionPool owner, ChannelSecurity security) {
+    ClientConnectionPool(ClientConnectionPool owner, ClientChannelSecurity security) {
         this.owner = owner;
         this.security = security;
         this.loop = owner.loop;
@@ -133,7 +133,7 @@ public final class ClientConnectionPool {
     }
 
     private Channel channelAt(ServerAddress address, String clusterId) {
-        BrokerConnection connection = connection(address);
+        ClientToBrokerConnection connection = connection(address);
         connection.retryNow(ClientLoop.nowMs());
         return connection.channelTo(new CallTarget(clusterId, CallTarget.ANY_BROKER));
     }
@@ -167,9 +167,10 @@ public final class ClientConnectionPool {
             retryInBackground(address, target);
         }
 
-        List<BrokerConnection> connected =
-                connections.values().stream().filter(BrokerConnection::isUsable).toList();
-        for (BrokerConnection connection : connected) {
+        List<ClientToBrokerConnection> connected = connections.values().stream()
+                .filter(ClientToBrokerConnection::isUsable)
+                .toList();
+        for (ClientToBrokerConnection connection : connected) {
             if (connection.leadsTo(brokerId)) {
                 return connection.newCall(target, method, options);
             }
@@ -187,7 +188,7 @@ public final class ClientConnectionPool {
 
     /** Tries an address that has failed or leads to another broker again, for the sake of later calls. */
     private void retryInBackground(ServerAddress address, CallTarget target) {
-        BrokerConnection connection = connection(address);
+        ClientToBrokerConnection connection = connection(address);
         if (connection.hasFailed()) {
             connection.retryIfDue(ClientLoop.nowMs());
         } else if (!bootstrap.contains(address)) {
@@ -203,9 +204,9 @@ public final class ClientConnectionPool {
                 name, n -> method.toBuilder().setFullMethodName(n).build());
     }
 
-    private BrokerConnection connection(ServerAddress address) {
-        BrokerConnection connection = connections.computeIfAbsent(
-                address, a -> new BrokerConnection(loop, loop.channel(a, CONNECT_TIMEOUT_MS, security)));
+    private ClientToBrokerConnection connection(ServerAddress address) {
+        ClientToBrokerConnection connection = connections.computeIfAbsent(
+                address, a -> new ClientToBrokerConnection(loop, loop.channel(a, CONNECT_TIMEOUT_MS, security)));
         if (isClosed) {
             connection.close();
         }
@@ -215,6 +216,8 @@ public final class ClientConnectionPool {
     /** Closes all connections, and returns the channels, which terminate a little later. */
     List<ManagedChannel> close() {
         isClosed = true;
-        return connections.values().stream().map(BrokerConnection::close).toList();
+        return connections.values().stream()
+                .map(ClientToBrokerConnection::close)
+                .toList();
     }
 }

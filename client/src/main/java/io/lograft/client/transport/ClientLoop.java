@@ -99,7 +99,7 @@ public final class ClientLoop implements AutoCloseable {
         return loop.inEventLoop();
     }
 
-    ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
+    ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ClientChannelSecurity security) {
         NettyChannelBuilder channel = security.tunnel()
                 .map(ClientLoop::toTunnel)
                 .orElseGet(() ->

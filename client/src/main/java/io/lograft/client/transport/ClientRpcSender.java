@@ -5,7 +5,7 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.lograft.client.core.CallRetryLoop;
+import io.lograft.client.core.ClientCallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
 import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.model.ErrorCode;
@@ -93,7 +93,7 @@ public final class ClientRpcSender {
          * Returns the failure, or null on success or if an earlier attempt has applied the change. Records an unknown
          * outcome in the retry loop.
          */
-        public Failure failureOf(Reply<R> reply, CallRetryLoop<R> retries) {
+        public Failure failureOf(Reply<R> reply, ClientCallRetryLoop<R> retries) {
             Failure failure = failureOf(reply);
             if (failure == null || (retries.mayBeDone() && failure.code() == alreadyAppliedError)) {
                 return null;
@@ -115,22 +115,23 @@ public final class ClientRpcSender {
 
     private <R> void callWithRetries(
             ClientCallRouter<R> router, ClientRetryPolicy rule, long timeoutMs, Consumer<Reply<R>> done) {
-        CallRetryLoop<R> retries = new CallRetryLoop<>(router, rule, timeoutMs, new CallRetryLoop.Port<>() {
-            @Override
-            public long nowMs() {
-                return ClientLoop.nowMs();
-            }
+        ClientCallRetryLoop<R> retries =
+                new ClientCallRetryLoop<>(router, rule, timeoutMs, new ClientCallRetryLoop.Port<>() {
+                    @Override
+                    public long nowMs() {
+                        return ClientLoop.nowMs();
+                    }
 
-            @Override
-            public void schedule(Runnable task, long delayMs) {
-                loop.schedule(task, delayMs);
-            }
+                    @Override
+                    public void schedule(Runnable task, long delayMs) {
+                        loop.schedule(task, delayMs);
+                    }
 
-            @Override
-            public void ended(R response, Failure failure, boolean wasRepeated, boolean mayBeDone) {
-                done.accept(new Reply<>(response, failure, wasRepeated, mayBeDone));
-            }
-        });
+                    @Override
+                    public void ended(R response, Failure failure, boolean wasRepeated, boolean mayBeDone) {
+                        done.accept(new Reply<>(response, failure, wasRepeated, mayBeDone));
+                    }
+                });
         loop.execute(retries::next);
     }
 
@@ -259,7 +260,8 @@ public final class ClientRpcSender {
     public static Failure failure(Throwable thrown) {
         RemoteError error = GrpcErrors.of(thrown);
         Throwable cause = thrown.getCause();
-        String why = cause == null || cause.getMessage() == null ? "" : " (" + ChannelSecurity.reason(cause) + ")";
+        String why =
+                cause == null || cause.getMessage() == null ? "" : " (" + ClientChannelSecurity.reason(cause) + ")";
         Failure failure = error.failure().withSuffix(why);
         return isConnectionRefused(cause) ? failure.withRemedy(Failure.Remedy.START_BROKER) : failure;
     }

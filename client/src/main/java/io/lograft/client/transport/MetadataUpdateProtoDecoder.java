@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
-import io.lograft.client.core.MetadataUpdate;
+import io.lograft.client.core.ClientMetadataUpdate;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.OffsetGaps;
 import io.lograft.proto.v1.BrokerDescription;
@@ -20,8 +20,8 @@ import java.util.Set;
 final class MetadataUpdateProtoDecoder {
     private MetadataUpdateProtoDecoder() {}
 
-    static MetadataUpdate update(WatchMetadataResponse message) {
-        return new MetadataUpdate(
+    static ClientMetadataUpdate update(WatchMetadataResponse message) {
+        return new ClientMetadataUpdate(
                 message.getIndex(),
                 message.getFull(),
                 message.getClusterId(),

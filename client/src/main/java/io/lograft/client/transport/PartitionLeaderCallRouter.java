@@ -1,6 +1,6 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.CallRetryLoop;
+import io.lograft.client.core.ClientCallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.ClientRetryPolicy;
@@ -65,7 +65,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
     }
 
     @Override
-    public void attempt(CallRetryLoop<Map<TopicPartition, A>> retries) {
+    public void attempt(ClientCallRetryLoop<Map<TopicPartition, A>> retries) {
         retriableFailure = null;
         ClientMetadataSnapshot view = metadata.view();
         Map<Integer, List<TopicPartition>> byLeader = new HashMap<>();
@@ -98,7 +98,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
     }
 
     private void sendToLeader(
-            CallRetryLoop<Map<TopicPartition, A>> retries,
+            ClientCallRetryLoop<Map<TopicPartition, A>> retries,
             int leader,
             ClientMetadataSnapshot view,
             List<TopicPartition> requested) {
@@ -127,7 +127,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
         return earlier != null && rule.cutsAttemptsShort() ? failure.after(earlier.failure()) : failure;
     }
 
-    private void recordReply(CallRetryLoop<?> retries, TopicPartition partition, ClientRpcSender.Reply<A> reply) {
+    private void recordReply(ClientCallRetryLoop<?> retries, TopicPartition partition, ClientRpcSender.Reply<A> reply) {
         replies.put(partition, reply);
         if (reply.failure() != null && retries.rule().repeatsAfter(reply.failure())) {
             retriableFailure = reply.failure();
@@ -137,7 +137,7 @@ final class PartitionLeaderCallRouter<Q, R, A> implements ClientCallRouter<Map<T
         }
     }
 
-    private void oneEnded(CallRetryLoop<Map<TopicPartition, A>> retries) {
+    private void oneEnded(ClientCallRetryLoop<Map<TopicPartition, A>> retries) {
         if (--pending > 0) {
             return;
         }

@@ -92,7 +92,7 @@ final class ProduceStream extends ClientCall.Listener<ProduceResponse> {
 
     /** Adds a batch behind all that was added before. */
     void add(ProducerPartitionWriter lane, ProducerBatch batch, int leaderEpoch) {
-        ProducerSettings settings = runtime.settings();
+        ProducerRuntimeSettings settings = runtime.settings();
         long id = correlationId++;
         if (settings.sender().expectsAcks()) {
             sent.put(id, new Sent(lane, batch, batch.correlationId()));

@@ -45,7 +45,7 @@ public final class ProducerPartitionWriter implements ProducerBatchSource {
         this.runtime = runtime;
         this.partition = partition;
         this.topicId = topicId;
-        ProducerSettings settings = runtime.settings();
+        ProducerRuntimeSettings settings = runtime.settings();
         this.accumulator = new PartitionAccumulator(
                 settings.batchBytes(),
                 settings.compression(),

@@ -8,9 +8,9 @@ public final class ProducerRecordCounters {
     private final LongAdder sent = new LongAdder();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private final ClientObservers observers;
+    private final ClientMetricsObservers observers;
 
-    public ProducerRecordCounters(ClientObservers observers) {
+    public ProducerRecordCounters(ClientMetricsObservers observers) {
         this.observers = observers;
     }
 

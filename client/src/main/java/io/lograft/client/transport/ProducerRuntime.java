@@ -1,11 +1,11 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClientMetadataSnapshot;
-import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionSenderEffect;
 import io.lograft.client.core.produce.PartitionSenderEvent;
 import io.lograft.client.core.produce.ProducerBatch;
+import io.lograft.client.core.produce.ProducerBatchAck;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -46,10 +46,10 @@ public final class ProducerRuntime {
     private final ClientLoop loop;
     private final ClientMetadataUpdater metadata;
     private final ClientConnectionPool connections;
-    private final ProducerSettings settings;
-    private final ClientObservers observers;
+    private final ProducerRuntimeSettings settings;
+    private final ClientMetricsObservers observers;
     private final ProducerBufferMemory memory;
-    private final ProducerIdPool identities;
+    private final ClientProducerIdProvider identities;
     private final Map<String, ProducerTopicWriters> topics = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<ProducerPartitionWriter> woken = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
@@ -87,21 +87,21 @@ public final class ProducerRuntime {
             ClientMetadataUpdater metadata,
             ClientConnectionPool connections,
             ClientRpcSender calls,
-            ProducerSettings settings,
-            ClientObservers observers) {
+            ProducerRuntimeSettings settings,
+            ClientMetricsObservers observers) {
         this.loop = loop;
         this.metadata = metadata;
         this.connections = connections;
         this.settings = settings;
         this.observers = observers;
         this.memory = new ProducerBufferMemory(settings.bufferBytes());
-        this.identities = new ProducerIdPool(
+        this.identities = new ClientProducerIdProvider(
                 loop, calls, this::onIdentity, (lane, denial) -> step(lane, new PartitionSenderEvent.Aborted(denial)));
         loop.execute(() -> metadata.onChange(onView));
         metadata.start();
     }
 
-    ProducerSettings settings() {
+    ProducerRuntimeSettings settings() {
         return settings;
     }
 
@@ -358,7 +358,7 @@ public final class ProducerRuntime {
                             sent.batch(), sent.senderCorrelationId(), failure, result.getRefusedRecordCount()));
             return;
         }
-        BatchAck ack = new BatchAck(
+        ProducerBatchAck ack = new ProducerBatchAck(
                 lane.partition(),
                 result.getBaseOffset(),
                 result.getLeaderEpoch(),

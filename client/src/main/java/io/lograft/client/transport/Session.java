@@ -20,7 +20,7 @@ public final class Session implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 1_000;
 
     private final ClientLoop loop;
-    private final ClientObservers observers = new ClientObservers();
+    private final ClientMetricsObservers observers = new ClientMetricsObservers();
     private final ClientConnectionPool connections;
     private final ClientMetadataUpdater metadata;
     private final ClientRpcSender calls;
@@ -32,7 +32,7 @@ public final class Session implements AutoCloseable {
     private final boolean ownsLoop;
 
     /** Creates a session. One bootstrap broker must be reachable within the connect timeout. */
-    public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
+    public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ClientChannelSecurity security) {
         this.connectTimeoutMs = connectTimeoutMs;
         ownsLoop = true;
         loop = new ClientLoop();
@@ -45,7 +45,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** Shares the loop, connections and metadata of another session, and adds headers to its own calls. */
-    public Session(Session shared, ChannelSecurity headers) {
+    public Session(Session shared, ClientChannelSecurity headers) {
         connectTimeoutMs = shared.connectTimeoutMs;
         ownsLoop = false;
         loop = shared.loop;
@@ -118,11 +118,11 @@ public final class Session implements AutoCloseable {
         return loop.isInLoop();
     }
 
-    public ClientObservers observers() {
+    public ClientMetricsObservers observers() {
         return observers;
     }
 
-    public ProducerRuntime producer(ProducerSettings settings) {
+    public ProducerRuntime producer(ProducerRuntimeSettings settings) {
         return new ProducerRuntime(loop, metadata, connections, calls, settings, observers);
     }
 

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.client.fake.FakeCluster;
-import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -88,7 +88,7 @@ class QueueAdminCallsTest {
         session = new Session(
                 ServerAddress.parseList(fake.bootstrap()),
                 TIMEOUT_MS,
-                new ChannelSecurity(Optional.empty(), Map.of(), Optional.empty()));
+                new ClientChannelSecurity(Optional.empty(), Map.of(), Optional.empty()));
         calls = new QueueAdminCalls(session, TIMEOUT_MS);
         calls.topic("orders");
     }

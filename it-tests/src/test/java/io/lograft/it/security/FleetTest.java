@@ -9,7 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
@@ -91,7 +91,7 @@ final class FleetTest {
         operator.runs("security grant web read,write topic:web* --group web*");
         operator.runs("topic create web-events -p 12");
         operator.runs("topic create web-news -p 1");
-        tls = ChannelSecurity.context(new TlsFiles(root.resolve("web"), any -> {})::content);
+        tls = ClientChannelSecurity.context(new TlsFiles(root.resolve("web"), any -> {})::content);
         kafkaTls = KafkaWire.tls(root.resolve("web"));
     }
 

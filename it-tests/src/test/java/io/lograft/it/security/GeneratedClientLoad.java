@@ -9,7 +9,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
@@ -39,7 +39,7 @@ final class GeneratedClientLoad implements AutoCloseable {
         this.topic = topic;
         files = new TlsFiles(certificateHolder, any -> {});
         certified = NettyChannelBuilder.forTarget(address)
-                .sslContext(ChannelSecurity.context(files::content))
+                .sslContext(ClientChannelSecurity.context(files::content))
                 .build();
         withPassword = SecureCluster.channel(address, passwordHolder);
         Metadata signIn = new Metadata();

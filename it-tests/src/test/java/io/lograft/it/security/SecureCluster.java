@@ -22,7 +22,7 @@ import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
@@ -164,7 +164,7 @@ final class SecureCluster implements AutoCloseable {
     /** The caller shuts it down. */
     static ManagedChannel channel(String address, Path holder) throws IOException {
         return NettyChannelBuilder.forTarget(address)
-                .sslContext(ChannelSecurity.context(new TlsFiles(holder, any -> {})::content))
+                .sslContext(ClientChannelSecurity.context(new TlsFiles(holder, any -> {})::content))
                 .build();
     }
 

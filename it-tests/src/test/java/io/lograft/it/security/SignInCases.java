@@ -15,7 +15,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.Pem;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.Shell;
@@ -101,7 +101,7 @@ abstract class SignInCases {
         }
         ManagedChannel misled = NettyChannelBuilder.forTarget(cluster.brokers.address(1))
                 .overrideAuthority("elsewhere")
-                .sslContext(ChannelSecurity.context(new TlsFiles(cluster.files.root(), any -> {})::content))
+                .sslContext(ClientChannelSecurity.context(new TlsFiles(cluster.files.root(), any -> {})::content))
                 .build();
         try {
             assertThatThrownBy(() -> MetadataServiceGrpc.newBlockingStub(misled)

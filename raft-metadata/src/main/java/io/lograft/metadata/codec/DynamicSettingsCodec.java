@@ -74,7 +74,7 @@ final class DynamicSettingsCodec {
             case STORED_SETTINGS_KIND_BROKER -> SettingsOwner.Kind.BROKER;
             case STORED_SETTINGS_KIND_GROUP -> SettingsOwner.Kind.GROUP;
             case STORED_SETTINGS_KIND_UNSPECIFIED, UNRECOGNIZED ->
-                throw new UnknownMetadataException(what + " of an unknown kind " + stored.getKindValue());
+                throw new UnknownMetadataFormatException(what + " of an unknown kind " + stored.getKindValue());
         };
         return new SettingsOwner(kind, stored.getName());
     }

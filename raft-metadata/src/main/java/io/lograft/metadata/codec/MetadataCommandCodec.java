@@ -28,12 +28,12 @@ public final class MetadataCommandCodec {
         return toProto(command).toByteArray();
     }
 
-    /** Throws {@link UnknownMetadataException} unless the input is a command that this version knows. */
+    /** Throws {@link UnknownMetadataFormatException} unless the input is a command that this version knows. */
     public static MetadataCommand fromBytes(byte[] bytes) {
         try {
             return fromProto(StoredCommand.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new UnknownMetadataException(bytes.length + " bytes that are not a command", e);
+            throw new UnknownMetadataFormatException(bytes.length + " bytes that are not a command", e);
         }
     }
 
@@ -115,23 +115,24 @@ public final class MetadataCommandCodec {
                         .setCount(allocate.count());
             case MetadataCommand.ElectPreferredLeaders elect ->
                 stored.getElectPreferredLeadersBuilder().setPartitionsMax(elect.partitionsMax());
-            case MetadataCommand.HandOverLeadership handOver -> stored.setHandOver(LeadershipCodec.toProto(handOver));
+            case MetadataCommand.HandOverLeadership handOver ->
+                stored.setHandOver(LeadershipCommandCodec.toProto(handOver));
             case MetadataCommand.ReassignPartitions reassign ->
                 stored.setReassignPartitions(ReassignmentCodec.toProto(reassign));
             case MetadataCommand.JudgeBroker judge -> stored.setJudgeBroker(HealthVerdictCodec.toProto(judge));
             case MetadataCommand.HealingCommand healing -> HealingMetadataCodec.write(healing, stored);
-            case MetadataCommand.ElectLeaders elect -> stored.setElectLeaders(LeadershipCodec.toProto(elect));
+            case MetadataCommand.ElectLeaders elect -> stored.setElectLeaders(LeadershipCommandCodec.toProto(elect));
         }
         return stored.build();
     }
 
-    /** Throws {@link UnknownMetadataException} unless the input is a command that this version knows. */
+    /** Throws {@link UnknownMetadataFormatException} unless the input is a command that this version knows. */
     public static MetadataCommand fromProto(StoredCommand stored) {
         requireKnown(stored);
         try {
             return decode(stored);
         } catch (IllegalArgumentException e) {
-            throw new UnknownMetadataException(
+            throw new UnknownMetadataFormatException(
                     "impossible value in command " + stored.getCommandCase() + ": " + e.getMessage(), e);
         }
     }
@@ -213,9 +214,9 @@ public final class MetadataCommandCodec {
             case ELECT_PREFERRED_LEADERS ->
                 new MetadataCommand.ElectPreferredLeaders(
                         stored.getElectPreferredLeaders().getPartitionsMax());
-            case HAND_OVER -> LeadershipCodec.fromProto(stored.getHandOver());
+            case HAND_OVER -> LeadershipCommandCodec.fromProto(stored.getHandOver());
             case REASSIGN_PARTITIONS -> ReassignmentCodec.fromProto(stored.getReassignPartitions());
-            case ELECT_LEADERS -> LeadershipCodec.fromProto(stored.getElectLeaders());
+            case ELECT_LEADERS -> LeadershipCommandCodec.fromProto(stored.getElectLeaders());
             case REPORT_DIRECTORIES -> LogDirectoryCommandCodec.fromProto(stored.getReportDirectories());
             case ASSIGN_DIRECTORIES -> LogDirectoryCommandCodec.fromProto(stored.getAssignDirectories());
             case MOVE_REPLICAS -> HealingMetadataCodec.fromProto(stored.getMoveReplicas());
@@ -224,7 +225,7 @@ public final class MetadataCommandCodec {
             case SET_MAINTENANCE -> HealingMetadataCodec.fromProto(stored.getSetMaintenance());
             case JUDGE_BROKER -> HealthVerdictCodec.fromProto(stored.getJudgeBroker());
             case RETIRE_BROKER -> HealingMetadataCodec.fromProto(stored.getRetireBroker());
-            case COMMAND_NOT_SET -> throw new UnknownMetadataException("a command that names nothing");
+            case COMMAND_NOT_SET -> throw new UnknownMetadataFormatException("a command that names nothing");
         };
     }
 

@@ -143,7 +143,7 @@ final class MetadataFieldCodec {
             case STORED_FLUSH_MODE_COMMIT -> FlushMode.COMMIT;
             case STORED_FLUSH_MODE_OS -> FlushMode.OS;
             case STORED_FLUSH_MODE_UNSPECIFIED, UNRECOGNIZED ->
-                throw new UnknownMetadataException("flush mode " + mode + " is not known to this version");
+                throw new UnknownMetadataFormatException("flush mode " + mode + " is not known to this version");
         };
     }
 
@@ -159,14 +159,14 @@ final class MetadataFieldCodec {
             case LOSS_CAUSE_DISK -> LostReplica.Cause.DISK;
             case LOSS_CAUSE_UNFLUSHED_TAIL -> LostReplica.Cause.UNFLUSHED_TAIL;
             case LOSS_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
-                throw new UnknownMetadataException("cause of loss " + cause + " is not known to this version");
+                throw new UnknownMetadataFormatException("cause of loss " + cause + " is not known to this version");
         };
     }
 
     /** Fails where the message has fields that this version does not know. */
     static void requireKnown(String what, Message message) {
         if (!message.getUnknownFields().asMap().isEmpty()) {
-            throw new UnknownMetadataException(what + " with unknown fields "
+            throw new UnknownMetadataFormatException(what + " with unknown fields "
                     + message.getUnknownFields().asMap().keySet() + "; it was written by a newer version");
         }
     }

@@ -27,12 +27,12 @@ public final class MetadataRecordCodec {
         return toProto(record).toByteArray();
     }
 
-    /** Throws {@link UnknownMetadataException} unless the input is a record that this version knows. */
+    /** Throws {@link UnknownMetadataFormatException} unless the input is a record that this version knows. */
     public static MetadataRecord fromBytes(byte[] bytes) {
         try {
             return fromProto(StoredRecord.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new UnknownMetadataException(bytes.length + " bytes that are not a record", e);
+            throw new UnknownMetadataFormatException(bytes.length + " bytes that are not a record", e);
         }
     }
 
@@ -74,7 +74,7 @@ public final class MetadataRecordCodec {
         return stored.build();
     }
 
-    /** Throws {@link UnknownMetadataException} unless the input is a record that this version knows. */
+    /** Throws {@link UnknownMetadataFormatException} unless the input is a record that this version knows. */
     public static MetadataRecord fromProto(StoredRecord stored) {
         MetadataFieldCodec.requireKnown("record " + stored.getRecordCase(), stored);
         for (Object value : stored.getAllFields().values()) {
@@ -83,7 +83,7 @@ public final class MetadataRecordCodec {
         try {
             return decode(stored);
         } catch (IllegalArgumentException e) {
-            throw new UnknownMetadataException(
+            throw new UnknownMetadataFormatException(
                     "impossible value in record " + stored.getRecordCase() + ": " + e.getMessage(), e);
         }
     }
@@ -127,7 +127,7 @@ public final class MetadataRecordCodec {
             case REMOVE_TOPIC_LINK ->
                 new MetadataRecord.RemoveLinkRecord(
                         topicId(stored.getRemoveTopicLink().getTopicId()));
-            case RECORD_NOT_SET -> throw new UnknownMetadataException("a record that names nothing");
+            case RECORD_NOT_SET -> throw new UnknownMetadataFormatException("a record that names nothing");
         };
     }
 

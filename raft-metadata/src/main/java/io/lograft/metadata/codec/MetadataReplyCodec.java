@@ -16,12 +16,12 @@ public final class MetadataReplyCodec {
         return toProto(reply).toByteArray();
     }
 
-    /** Throws {@link UnknownMetadataException} unless the input is a reply. */
+    /** Throws {@link UnknownMetadataFormatException} unless the input is a reply. */
     public static MetadataCommandReply fromBytes(byte[] bytes) {
         try {
             return fromProto(StoredReply.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new UnknownMetadataException(bytes.length + " bytes that are not a reply", e);
+            throw new UnknownMetadataFormatException(bytes.length + " bytes that are not a reply", e);
         }
     }
 

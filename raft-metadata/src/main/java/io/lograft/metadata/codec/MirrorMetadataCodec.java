@@ -161,7 +161,7 @@ final class MirrorMetadataCodec {
                 new MirrorChange.CaughtUp(
                         topicId(stored.getCaughtUp().getTopicId()),
                         times(stored.getCaughtUp().getTimesList()));
-            case CHANGE_NOT_SET -> throw new UnknownMetadataException("a change of a mirror that names nothing");
+            case CHANGE_NOT_SET -> throw new UnknownMetadataFormatException("a change of a mirror that names nothing");
         };
     }
 

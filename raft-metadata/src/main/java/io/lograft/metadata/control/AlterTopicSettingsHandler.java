@@ -39,7 +39,8 @@ final class AlterTopicSettingsHandler {
             return new MetadataCommandResult(List.of(), refusal.get());
         }
         TopicImage altered = altered(topic, command, image.metadataVersion());
-        Optional<MetadataCommandReply> conflict = RemoteLogCommandHandler.checkCompaction(image, topic, altered);
+        Optional<MetadataCommandReply> conflict =
+                RemoteLogMetadataCommandHandler.checkCompaction(image, topic, altered);
         if (conflict.isPresent()) {
             return new MetadataCommandResult(List.of(), conflict.get());
         }
@@ -50,7 +51,7 @@ final class AlterTopicSettingsHandler {
         }
         List<MetadataRecord> records = new ArrayList<>();
         records.add(altered.toRecord());
-        records.addAll(RemoteLogCommandHandler.fencingRecords(image, topic, altered));
+        records.addAll(RemoteLogMetadataCommandHandler.fencingRecords(image, topic, altered));
         for (PartitionImage partition : topic.partitions()) {
             if (altered.effectiveMinIsr(partition) != topic.effectiveMinIsr(partition)) {
                 records.add(underNewMinimum(altered, partition).toRecord(topic.id()));

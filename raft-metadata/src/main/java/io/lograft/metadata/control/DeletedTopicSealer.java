@@ -89,7 +89,7 @@ final class DeletedTopicSealer {
         DeletedTopicRecord marker = image.remote()
                 .deletedTopics()
                 .get(id.topic())
-                .withTail(id.partition(), RestoreCommandHandler.nextEpoch(sealed.orElseThrow()));
+                .withTail(id.partition(), RestoreMetadataCommandHandler.nextEpoch(sealed.orElseThrow()));
         return new MetadataCommandResult(
                 marker.hasAllTails() ? List.of(removal(sealed.orElseThrow()), marker) : List.of(marker),
                 MetadataCommandReply.OK);

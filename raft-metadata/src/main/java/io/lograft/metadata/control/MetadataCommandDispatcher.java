@@ -48,27 +48,28 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.FenceBrokers fence -> BrokerFencingHandler.fence(image, index, fence);
             case MetadataCommand.UndrainBroker undrain -> BrokerFencingHandler.undrain(image, index, undrain.broker());
             case MetadataCommand.DrainBroker drain -> BrokerFencingHandler.drain(image, index, drain);
-            case MetadataCommand.ReportDirectories report -> LogDirectoryCommandHandler.report(image, index, report);
-            case MetadataCommand.AssignDirectories assign -> LogDirectoryCommandHandler.assign(image, assign);
-            case MetadataCommand.CreateTopic create -> TopicCommandHandler.create(image, create);
-            case MetadataCommand.PlaceTopic place -> pinned(image, TopicCommandHandler.create(image, place));
+            case MetadataCommand.ReportDirectories report -> LogDirMetadataCommandHandler.report(image, index, report);
+            case MetadataCommand.AssignDirectories assign -> LogDirMetadataCommandHandler.assign(image, assign);
+            case MetadataCommand.CreateTopic create -> TopicMetadataCommandHandler.create(image, create);
+            case MetadataCommand.PlaceTopic place -> pinned(image, TopicMetadataCommandHandler.create(image, place));
             case MetadataCommand.PlacePartitions place ->
                 MirrorCommandHandler.checkNotMirrored(image, place.partitions().name())
-                        .orElseGet(() -> pinned(image, TopicCommandHandler.addPartitions(image, place)));
-            case MetadataCommand.DeleteTopic delete -> TopicCommandHandler.delete(image, delete);
+                        .orElseGet(() -> pinned(image, TopicMetadataCommandHandler.addPartitions(image, place)));
+            case MetadataCommand.DeleteTopic delete -> TopicMetadataCommandHandler.delete(image, delete);
             case MetadataCommand.AddPartitions add ->
                 MirrorCommandHandler.checkNotMirrored(image, add.name())
-                        .orElseGet(() -> TopicCommandHandler.addPartitions(image, add));
-            case MetadataCommand.ChangeTopics several -> TopicCommandBatchHandler.decide(image, index, several);
+                        .orElseGet(() -> TopicMetadataCommandHandler.addPartitions(image, add));
+            case MetadataCommand.ChangeTopics several -> TopicMetadataBatchHandler.decide(image, index, several);
             case MetadataCommand.AddMissingReplicas add -> ReplicationFactorTopUpPlanner.decide(image);
             case MetadataCommand.AlterTopic alter -> AlterTopicSettingsHandler.alter(image, alter);
             case MetadataCommand.AlterAccess alter -> AlterAccessHandler.decide(image, alter);
             case MetadataCommand.AlterMirror alter -> MirrorCommandHandler.decide(image, alter.change());
             case MetadataCommand.AlterSettings alter -> DynamicSettings.alter(image, alter);
-            case MetadataCommand.CommitRemoteLog commit -> RemoteLogCommandHandler.commit(image, commit);
+            case MetadataCommand.CommitRemoteLog commit -> RemoteLogMetadataCommandHandler.commit(image, commit);
             case MetadataCommand.ConfirmTail confirm -> DeletedTopicSealer.confirmTail(image, confirm);
-            case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogCommandHandler.advance(image, advance);
-            case MetadataCommand.RestoreFromStorage restore -> RestoreCommandHandler.decide(image, restore.step());
+            case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogMetadataCommandHandler.advance(image, advance);
+            case MetadataCommand.RestoreFromStorage restore ->
+                RestoreMetadataCommandHandler.decide(image, restore.step());
             case MetadataCommand.AlterIsr alter -> AlterIsrHandler.decide(image, alter);
             case MetadataCommand.AllocateProducerIds allocate -> allocate(image, allocate);
             case MetadataCommand.ElectPreferredLeaders elect -> PreferredLeaderElector.decide(image, elect);
@@ -76,7 +77,7 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.ReassignPartitions reassign ->
                 ReplicationFactorTopUpPlanner.cancelIfReplicasReduced(
                         image, ReassignmentCommandHandler.decide(image, reassign));
-            case MetadataCommand.ElectLeaders elect -> LeaderElectionHandler.decide(image, elect);
+            case MetadataCommand.ElectLeaders elect -> ElectLeadersCommandHandler.decide(image, elect);
             case MetadataCommand.JudgeBroker judge -> HealthVerdictEnforcer.storeVerdicts(image, judge);
             case MetadataCommand.HealingCommand healing -> HealingCommandHandler.decide(image, healing);
         };
@@ -101,11 +102,11 @@ public final class MetadataCommandDispatcher {
         Optional<MetadataCommandResult> refusal = switch (command) {
             case MetadataCommand.AddPartitions add ->
                 MirrorCommandHandler.checkNotMirrored(image, add.name())
-                        .or(() -> TopicCommandHandler.checkAddition(image, add, Optional.empty()));
+                        .or(() -> TopicMetadataCommandHandler.checkAddition(image, add, Optional.empty()));
             case MetadataCommand.PlacePartitions place ->
                 MirrorCommandHandler.checkNotMirrored(image, place.partitions().name())
                         .or(() -> ManualAssignmentValidator.check(image, place.replicas()))
-                        .or(() -> TopicCommandHandler.checkAddition(
+                        .or(() -> TopicMetadataCommandHandler.checkAddition(
                                 image, place.partitions(), Optional.of(place.replicas())));
             default -> throw new IllegalArgumentException(command + " adds no partitions");
         };

@@ -66,7 +66,7 @@ public final class MetadataImageRestorer {
      */
     public static long numberingMs(ClusterImage old, int uploadedEpoch, long savedMs, long wallMs) {
         long reached = LongStream.concat(
-                        old.hostedTopics().stream().mapToLong(RestoreCommandHandler::nextEpoch),
+                        old.hostedTopics().stream().mapToLong(RestoreMetadataCommandHandler::nextEpoch),
                         old.remote().deletedTopics().values().stream()
                                 .mapToLong(MetadataRecord.DeletedTopicRecord::nextEpoch))
                 .reduce(Math.max(uploadedEpoch, old.nextProducerId() / NUMBERS_PER_SECOND), Math::max);

@@ -261,7 +261,7 @@ public final class MirrorCommandHandler {
             return MetadataCommandResult.refused(
                     ErrorCode.INVALID_REQUEST, "mirror " + mirror.name() + " is not running");
         }
-        MetadataCommandResult created = TopicCommandHandler.create(image, change.topic());
+        MetadataCommandResult created = TopicMetadataCommandHandler.create(image, change.topic());
         return created.records().isEmpty() ? created : withLink(created, change.link());
     }
 
@@ -296,7 +296,7 @@ public final class MirrorCommandHandler {
     private static MetadataCommandResult grow(ClusterImage image, MetadataCommand.AddPartitions add) {
         return image.topic(add.name())
                 .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
-                .map(link -> TopicCommandHandler.addPartitions(image, add))
+                .map(link -> TopicMetadataCommandHandler.addPartitions(image, add))
                 .orElseGet(() -> MetadataCommandResult.refused(
                         ErrorCode.INVALID_REQUEST, "topic " + add.name() + " is not mirrored"));
     }

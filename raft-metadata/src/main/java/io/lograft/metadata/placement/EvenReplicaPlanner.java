@@ -47,8 +47,8 @@ public final class EvenReplicaPlanner {
     }
 
     /**
-     * The new replicas of each partition, in an order that {@linkplain PreferredLeaderBalancer spreads the leaders},
-     * too.
+     * The new replicas of each partition, in an order that {@linkplain ReassignmentPlanLeaderBalancer spreads the
+     * leaders}, too.
      *
      * @param racks of the brokers that may have replicas
      * @param replication how many each has; null for as many as now, of which there must not be more than brokers
@@ -73,7 +73,7 @@ public final class EvenReplicaPlanner {
             }
             hasMoved |= evenOut(Comparator.comparingInt(counts::total), counts::total, this::moveOfAnyTopic);
         }
-        new PreferredLeaderBalancer(spread, brokers).evenOut();
+        new ReassignmentPlanLeaderBalancer(spread, brokers).evenOut();
         return spread;
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.metadata.ratis;
 
 import io.lograft.metadata.codec.MetadataRecordCodec;
-import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import java.io.BufferedInputStream;
@@ -79,7 +79,7 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
             return new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs);
         } catch (ZipException | EOFException | UTFDataFormatException damaged) {
             throw new IOException(name + " is damaged, or not written by \"lograft metadata save\"", damaged);
-        } catch (UnknownMetadataException later) {
+        } catch (UnknownMetadataFormatException later) {
             throw new IOException(name + ": " + later.getMessage(), later);
         }
     }

@@ -3,7 +3,7 @@ package io.lograft.metadata.ratis;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
 import io.lograft.metadata.codec.MetadataReplyCodec;
-import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -178,7 +178,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** A voter of an earlier build must not decide commands of a later version. */
     static ClusterImage requireKnown(ClusterImage image) {
         if (image.metadataVersion() > MetadataVersion.LATEST) {
-            throw new UnknownMetadataException("the cluster has metadata version " + image.metadataVersion()
+            throw new UnknownMetadataFormatException("the cluster has metadata version " + image.metadataVersion()
                     + ", but this build of Lograft supports only versions up to " + MetadataVersion.LATEST
                     + ": start the build that the broker ran with before, or a later one");
         }

@@ -1,7 +1,7 @@
 package io.lograft.metadata.ratis;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
-import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.image.ClusterImage;
@@ -55,7 +55,7 @@ public final class QuorumRestore {
                 throw nothingIn(config);
             }
             return new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs);
-        } catch (UnknownMetadataException later) {
+        } catch (UnknownMetadataFormatException later) {
             throw new IOException(config.dir() + ": " + later.getMessage(), later);
         }
     }

@@ -2,7 +2,7 @@ package io.lograft.metadata.ratis;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
-import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import java.io.IOException;
@@ -116,7 +116,7 @@ public final class RaftLogAndStoreReader {
             try {
                 MetadataCommand command = MetadataCommandCodec.fromBytes(bytes);
                 return entry(entry, "command", command.getClass().getSimpleName(), command.toString());
-            } catch (UnknownMetadataException unknown) {
+            } catch (UnknownMetadataFormatException unknown) {
                 return entry(entry, "command", "unknown", unknown.getMessage());
             }
         }
@@ -170,7 +170,7 @@ public final class RaftLogAndStoreReader {
         try {
             MetadataRecord metadata = MetadataRecordCodec.fromBytes(value);
             return new StoredRecord(metadata.getClass().getSimpleName(), metadata.toString());
-        } catch (UnknownMetadataException unknown) {
+        } catch (UnknownMetadataFormatException unknown) {
             return new StoredRecord("unknown", unknown.getMessage());
         }
     }

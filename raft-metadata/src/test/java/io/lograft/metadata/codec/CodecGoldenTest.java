@@ -208,12 +208,12 @@ final class CodecGoldenTest {
                 .build()
                 .toByteArray();
         assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(newCommand))
-                .isInstanceOf(UnknownMetadataException.class)
+                .isInstanceOf(UnknownMetadataFormatException.class)
                 .hasMessageContaining("99");
         StoredCommand.Builder newField = MetadataCommandCodec.toProto(new MetadataCommand.NoOp()).toBuilder();
         newField.setNoOp(StoredCommand.NoOp.newBuilder().setUnknownFields(unknownField(7)));
         assertThatThrownBy(() -> MetadataCommandCodec.fromProto(newField.build()))
-                .isInstanceOf(UnknownMetadataException.class)
+                .isInstanceOf(UnknownMetadataFormatException.class)
                 .hasMessageContaining("NO_OP")
                 .hasMessageContaining("7");
         byte[] newRecord = StoredRecord.newBuilder()
@@ -221,26 +221,26 @@ final class CodecGoldenTest {
                 .build()
                 .toByteArray();
         assertThatThrownBy(() -> MetadataRecordCodec.fromBytes(newRecord))
-                .isInstanceOf(UnknownMetadataException.class)
+                .isInstanceOf(UnknownMetadataFormatException.class)
                 .hasMessageContaining("99");
     }
 
     @Test
     void whatIsNoMessageOrHasImpossibleValuesIsRefused() {
         assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(new byte[] {1, 2, 3}))
-                .isInstanceOf(UnknownMetadataException.class);
+                .isInstanceOf(UnknownMetadataFormatException.class);
         assertThatThrownBy(() -> MetadataCommandCodec.fromBytes(new byte[0]))
-                .isInstanceOf(UnknownMetadataException.class);
+                .isInstanceOf(UnknownMetadataFormatException.class);
         StoredRecord.Builder shortId = MetadataRecordCodec.toProto(records().get(3)).toBuilder();
         shortId.getTopicBuilder().setTopicId(ByteString.copyFromUtf8("short"));
         assertThatThrownBy(() -> MetadataRecordCodec.fromProto(shortId.build()))
-                .isInstanceOf(UnknownMetadataException.class)
+                .isInstanceOf(UnknownMetadataFormatException.class)
                 .hasMessageContaining("TOPIC")
                 .hasMessageContaining("16 bytes");
         StoredRecord.Builder noMode = MetadataRecordCodec.toProto(records().get(3)).toBuilder();
         noMode.getTopicBuilder().clearFlushMode();
         assertThatThrownBy(() -> MetadataRecordCodec.fromProto(noMode.build()))
-                .isInstanceOf(UnknownMetadataException.class)
+                .isInstanceOf(UnknownMetadataFormatException.class)
                 .hasMessageContaining("flush mode");
     }
 

@@ -8,7 +8,7 @@ import io.lograft.broker.api.remote.RestorePointPeerClient;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteStorageConfig;
 import io.lograft.broker.app.remote.RemoteStorageWiring;
-import io.lograft.broker.app.remote.SchemaBackups;
+import io.lograft.broker.app.remote.SchemaRegistryBackupAdapter;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
@@ -68,7 +68,7 @@ record BackupRestoreWiring(
 
         // A read waits while the registry has no leader, and must not hold up the other backups.
         Executor reader = threads.workers("backup-schemas", 1);
-        SchemaBackupWriter<SchemaRegistryImage> registry = SchemaBackups.series(
+        SchemaBackupWriter<SchemaRegistryImage> registry = SchemaRegistryBackupAdapter.series(
                 context, schemas::image, () -> CompletableFuture.supplyAsync(schemas::current, reader));
         LegacyOffsetBackupScheduler legacy = new LegacyOffsetBackupScheduler(
                 context,
@@ -140,7 +140,7 @@ record BackupRestoreWiring(
                 parts.config().storage().log().cleanup(),
                 new CoordinatorOffsetRestorer(coordinators.shareGroups(), parts.peers(), context),
                 (saved, jumpCount) -> CompletableFuture.runAsync(
-                        () -> SchemaBackups.restore(saved, jumpCount, schemas::change), work));
+                        () -> SchemaRegistryBackupAdapter.restore(saved, jumpCount, schemas::change), work));
         if (config.url().isPresent()) {
             keepSweeping(context, config);
             remote.tasks().start(cluster.continuation());

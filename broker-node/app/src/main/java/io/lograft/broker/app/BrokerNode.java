@@ -36,17 +36,17 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.PlatformThreadSource;
 import io.lograft.broker.console.ConsoleAccessPolicy;
 import io.lograft.broker.console.ConsoleHandler;
+import io.lograft.broker.controller.BrokerLivenessSettings;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
-import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.controller.LocalBrokerInfo;
 import io.lograft.broker.gateway.EmbeddedClientFactory;
 import io.lograft.broker.gateway.EmbeddedConsumerMemoryBudget;
 import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
-import io.lograft.broker.health.HealthSettings;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.LockedLogDirectories;
-import io.lograft.broker.host.LogDirectoryAdmin;
+import io.lograft.broker.host.LogDirectoryAdminHandler;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
@@ -154,7 +154,7 @@ public final class BrokerNode implements AutoCloseable {
             node.balance.start(node.metrics);
             node.controller.startHealthChecks(
                     node.member.vitals()::latest,
-                    image -> HealthSettings.of(
+                    image -> SickBrokerDetectionSettings.of(
                             image, node.config.brokerId(), node.serviceParts.settings()::startedWith));
             new BrokerIsolationMonitor(node.member).start();
             new ReplicationThrottleUpdater(node.member, node.metrics, node.balance::settings).start();
@@ -255,7 +255,7 @@ public final class BrokerNode implements AutoCloseable {
                 member.followers(),
                 new GrpcServiceFactory.Clients(
                         new MetadataImageLookup(session::image), member.peers(), localCoordinators()),
-                new LogDirectoryAdmin(storages, member.hosts(), member.moves()));
+                new LogDirectoryAdminHandler(storages, member.hosts(), member.moves()));
         GrpcServiceFactory.Threads threads = new GrpcServiceFactory.Threads(
                 metadataLoop,
                 fetchLoops,
@@ -386,7 +386,7 @@ public final class BrokerNode implements AutoCloseable {
         return new ControllerNode(
                 security.withVoterTls(BrokerDirectoryLayout.quorum(config)),
                 ControllerSettings.of(
-                        LivenessSettings.of(
+                        BrokerLivenessSettings.of(
                                 config.liveness().sessionTimeout().toMillis(),
                                 config.liveness().disconnectGrace().toMillis()),
                         config.metadata().leaderReturn()),

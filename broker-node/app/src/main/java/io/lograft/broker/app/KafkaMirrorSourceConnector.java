@@ -1,6 +1,6 @@
 package io.lograft.broker.app;
 
-import io.lograft.broker.kafka.source.KafkaSourceCluster;
+import io.lograft.broker.kafka.source.KafkaMirrorSourceClient;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorSchemaCopier;
 import io.lograft.broker.mirror.runtime.MirrorSourceClientFactory;
@@ -19,7 +19,7 @@ final class KafkaMirrorSourceConnector implements MirrorSourceClientFactory {
 
     @Override
     public SourceClusterClient connect(Mirror.Source source) {
-        return new KafkaSourceCluster(source, files.read(source));
+        return new KafkaMirrorSourceClient(source, files.read(source));
     }
 
     @Override

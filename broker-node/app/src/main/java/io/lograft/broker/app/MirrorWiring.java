@@ -9,7 +9,7 @@ import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadPerTask;
-import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
+import io.lograft.broker.mirror.runtime.GrpcMirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.mirror.runtime.MirrorTargetLogs;
@@ -42,7 +42,7 @@ record MirrorWiring(MirrorRuntime runtime, BindableService service) {
                         new KafkaMirrorSourceConnector(files, registries),
                         new MirrorTargetMetadataClient(parts.state(), parts.topicCommands()),
                         new MirrorTargetLogs(parts.registry(), readSource),
-                        new GrpcMirrorPeers(coordinators.groups(), coordinators.queues(), parts.peers()),
+                        new GrpcMirrorTargetClusterClient(coordinators.groups(), coordinators.queues(), parts.peers()),
                         new AuditedMirrorAclWriter(authorizer, access),
                         new MirrorContext.Settings(
                                 parts.config().topics(),

@@ -28,9 +28,9 @@ import io.lograft.broker.schema.service.SchemaInUseGuard;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
 import io.lograft.broker.schema.service.SchemaRegistryWriteService;
 import io.lograft.broker.schema.service.SchemaTaskExecutor;
-import io.lograft.broker.schema.store.BlockingGrpcCallRunner;
 import io.lograft.broker.schema.store.SchemaLogGrpcClient;
 import io.lograft.broker.schema.store.SchemaLogLeaderServiceApi;
+import io.lograft.broker.schema.store.SchemaRegistryGrpcCallRunner;
 import io.lograft.broker.schema.store.SchemaRegistryStore;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.model.InternalTopic;
@@ -96,7 +96,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
                         parts.peers()::channelTo),
                 Clock.SYSTEM);
         ledLog = new SchemaLogLeaderServiceApi(
-                session::image, parts.registry(), offsets, Clock.SYSTEM, new BlockingGrpcCallRunner(brokerCalls));
+                session::image, parts.registry(), offsets, Clock.SYSTEM, new SchemaRegistryGrpcCallRunner(brokerCalls));
         SchemaTaskExecutor work = new SchemaTaskExecutor(new CachingSchemaParser(), checks);
         reads = new SchemaRegistryReadService(store, work);
         guards = new SchemaInUseGuard(store, work, new SchemaUsageFinder(records, Clock.SYSTEM));
@@ -125,7 +125,7 @@ final class SchemaRegistryWiring implements AutoCloseable {
     }
 
     BindableService clientService() {
-        return new SchemaServiceApi(reads, changes, guards, new BlockingGrpcCallRunner(clientCalls));
+        return new SchemaServiceApi(reads, changes, guards, new SchemaRegistryGrpcCallRunner(clientCalls));
     }
 
     BindableService brokerService() {

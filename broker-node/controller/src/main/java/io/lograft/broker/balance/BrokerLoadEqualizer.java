@@ -90,7 +90,7 @@ final class BrokerLoadEqualizer {
                 if (gain > bestGain
                         && PlannedClusterLayout.RACKS.gain(target, from, to) >= 0
                         && filter.test(weights, from, to)) {
-                    Optional<PlannedDisk> disk = layout.room(to, partition, reason);
+                    Optional<PlannedDiskUsage> disk = layout.room(to, partition, reason);
                     if (disk.isPresent()) {
                         bestGain = gain;
                         best = () -> partition.replace(from, to, disk.get(), reason);

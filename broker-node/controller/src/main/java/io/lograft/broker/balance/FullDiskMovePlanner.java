@@ -19,9 +19,9 @@ final class FullDiskMovePlanner {
 
     private final PlannedClusterLayout layout;
     private final PlannedBroker broker;
-    private final PlannedDisk disk;
+    private final PlannedDiskUsage disk;
 
-    private FullDiskMovePlanner(PlannedClusterLayout layout, PlannedBroker broker, PlannedDisk disk) {
+    private FullDiskMovePlanner(PlannedClusterLayout layout, PlannedBroker broker, PlannedDiskUsage disk) {
         this.layout = layout;
         this.broker = broker;
         this.disk = disk;
@@ -32,7 +32,7 @@ final class FullDiskMovePlanner {
         Set<DirectoryId> before = Set.copyOf(relieved);
         relieved.clear();
         for (PlannedBroker broker : layout.brokers()) {
-            for (PlannedDisk disk : broker.disks()) {
+            for (PlannedDiskUsage disk : broker.disks()) {
                 double limit = before.contains(disk.id())
                         ? layout.settings().relievedShare()
                         : layout.settings().fullShare();
@@ -73,9 +73,9 @@ final class FullDiskMovePlanner {
      */
     private boolean moveWithinBroker(List<PlannedPartition> largestFirst) {
         for (PlannedPartition partition : largestFirst) {
-            Optional<PlannedDisk> other = broker.diskFor(
+            Optional<PlannedDiskUsage> other = broker.diskFor(
                             partition.sizeBytes(), layout.settings().relievedShare())
-                    .filter(PlannedDisk::isKnown);
+                    .filter(PlannedDiskUsage::isKnown);
             if (other.isPresent()) {
                 other.get().expect(partition.sizeBytes());
                 layout.diskMoves()

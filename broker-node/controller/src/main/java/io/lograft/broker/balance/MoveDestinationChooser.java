@@ -42,7 +42,7 @@ final class MoveDestinationChooser {
             return Optional.of(MoveBlockedReason.Cause.QUEUED);
         }
         PlannedBroker to = Collections.min(ready, byLoad(layout, partition));
-        PlannedDisk disk = partition
+        PlannedDiskUsage disk = partition
                 .replica(to)
                 .map(PlannedPartition.Replica::disk)
                 .or(() -> layout.room(to, partition, search.reason()))

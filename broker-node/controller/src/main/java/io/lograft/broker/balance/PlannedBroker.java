@@ -20,7 +20,7 @@ final class PlannedBroker {
     private final BrokerImage image;
     private final String rack;
     private final BrokerLoadReport report;
-    private final List<PlannedDisk> disks = new ArrayList<>();
+    private final List<PlannedDiskUsage> disks = new ArrayList<>();
     private final boolean acceptsReplicas;
     private BrokerLoad replicas = BrokerLoad.NONE;
     private BrokerLoad leaderships = BrokerLoad.NONE;
@@ -38,11 +38,11 @@ final class PlannedBroker {
             disks.add(report.disks().stream()
                     .filter(disk -> disk.id().equals(directory))
                     .findFirst()
-                    .map(PlannedDisk::new)
-                    .orElseGet(() -> new PlannedDisk(directory)));
+                    .map(PlannedDiskUsage::new)
+                    .orElseGet(() -> new PlannedDiskUsage(directory)));
         }
         if (disks.isEmpty()) {
-            disks.add(new PlannedDisk(DirectoryId.UNASSIGNED));
+            disks.add(new PlannedDiskUsage(DirectoryId.UNASSIGNED));
         }
     }
 
@@ -62,7 +62,7 @@ final class PlannedBroker {
         return report;
     }
 
-    List<PlannedDisk> disks() {
+    List<PlannedDiskUsage> disks() {
         return disks;
     }
 
@@ -72,19 +72,19 @@ final class PlannedBroker {
     }
 
     /** The disk of a replica. One that has no directory yet will probably get the emptiest. */
-    PlannedDisk disk(DirectoryId directory) {
-        for (PlannedDisk disk : disks) {
+    PlannedDiskUsage disk(DirectoryId directory) {
+        for (PlannedDiskUsage disk : disks) {
             if (disk.id().equals(directory)) {
                 return disk;
             }
         }
         return directory.isAssigned()
-                ? new PlannedDisk(directory)
+                ? new PlannedDiskUsage(directory)
                 : Collections.min(disks, Comparator.comparingDouble(disk -> disk.peakShare(0)));
     }
 
     /** The emptiest disk that stays within this share with so many more bytes. A disk without a report has room. */
-    Optional<PlannedDisk> diskFor(long bytes, double shareMax) {
+    Optional<PlannedDiskUsage> diskFor(long bytes, double shareMax) {
         return disks.stream()
                 .filter(disk -> image.isHealthy(disk.id()))
                 .filter(disk -> image.directories().hasRoom(disk.id()) && disk.peakShare(bytes) <= shareMax)
@@ -104,8 +104,8 @@ final class PlannedBroker {
 
     /** The size of all its disks; 0 if that is not known of each. */
     long diskBytes() {
-        return disks.stream().allMatch(PlannedDisk::isKnown)
-                ? disks.stream().mapToLong(PlannedDisk::totalBytes).sum()
+        return disks.stream().allMatch(PlannedDiskUsage::isKnown)
+                ? disks.stream().mapToLong(PlannedDiskUsage::totalBytes).sum()
                 : 0;
     }
 

@@ -113,11 +113,11 @@ final class PlannedClusterLayout {
      * The disk on which a broker would keep a new replica of the partition; empty if it should get none for this reason.
      * Only moves that cannot wait go to a broker that has just started, is in maintenance, or has not reported.
      */
-    Optional<PlannedDisk> room(PlannedBroker broker, PlannedPartition partition, MoveReason reason) {
+    Optional<PlannedDiskUsage> room(PlannedBroker broker, PlannedPartition partition, MoveReason reason) {
         if (!reason.isOptional() || (reason == MoveReason.REBALANCE && !hasRoomyDisk)) {
             return broker.diskFor(partition.sizeBytes(), settings().healingShare());
         }
-        Optional<PlannedDisk> disk =
+        Optional<PlannedDiskUsage> disk =
                 broker.diskFor(partition.sizeBytes(), settings().relievedShare());
         return reason == MoveReason.REBALANCE
                 ? disk

@@ -37,7 +37,7 @@ final class PlannedPartition {
      *
      * @param bytes that it had at its broker's last report
      */
-    record Replica(PlannedBroker broker, PlannedDisk disk, long bytes, boolean isInSync, Origin origin) {
+    record Replica(PlannedBroker broker, PlannedDiskUsage disk, long bytes, boolean isInSync, Origin origin) {
         /** Returns true if this replica is new and still being copied. */
         boolean isArriving() {
             return origin != Origin.FORMER && !isInSync;
@@ -179,7 +179,7 @@ final class PlannedPartition {
     }
 
     /** Replaces one broker of the target with another. The disk is used only if that broker has no replica yet. */
-    void replace(PlannedBroker from, PlannedBroker to, PlannedDisk disk, MoveReason why) {
+    void replace(PlannedBroker from, PlannedBroker to, PlannedDiskUsage disk, MoveReason why) {
         book(-1);
         replica(from).filter(replica -> replica.origin() == Origin.PLANNED).ifPresent(dropped -> {
             replicas.remove(dropped);

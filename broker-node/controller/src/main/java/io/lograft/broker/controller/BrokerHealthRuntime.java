@@ -3,7 +3,7 @@ package io.lograft.broker.controller;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.health.BrokerHealthEvaluator;
 import io.lograft.broker.health.BrokerHealthSample;
-import io.lograft.broker.health.HealthSettings;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Feature;
@@ -49,7 +49,7 @@ final class BrokerHealthRuntime {
     }
 
     /** See {@link ControllerNode#startHealthChecks}. Any thread. */
-    void start(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
+    void start(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, SickBrokerDetectionSettings> settings) {
         loop.scheduleEvery(BrokerHealthEvaluator.ROUND_MS, () -> {
             ClusterImage image = controller.image();
             if (controller.isController() && image.supports(Feature.BROKER_HEALTH)) {

@@ -26,10 +26,11 @@ import java.util.UUID;
 final class BrokerSessionRegistrar {
     private final ControllerRuntime runtime;
     private final EventLoop loop;
-    private final BrokerProbe probe;
+    private final ControllerToBrokerProbe probe;
     private final MetadataQuorumClient quorum;
 
-    BrokerSessionRegistrar(ControllerRuntime runtime, EventLoop loop, BrokerProbe probe, MetadataQuorumClient quorum) {
+    BrokerSessionRegistrar(
+            ControllerRuntime runtime, EventLoop loop, ControllerToBrokerProbe probe, MetadataQuorumClient quorum) {
         this.runtime = runtime;
         this.loop = loop;
         this.probe = probe;
@@ -85,7 +86,7 @@ final class BrokerSessionRegistrar {
                                     .orElse(""));
             return;
         }
-        if (runtime.holder(id) == BrokerLiveness.Holder.NONE) {
+        if (runtime.holder(id) == BrokerLivenessTracker.Holder.NONE) {
             submit(pending, false);
         } else {
             BrokerImage holder = known.orElseThrow();
@@ -100,7 +101,7 @@ final class BrokerSessionRegistrar {
                         .equals(holder.incarnation());
         // A holder whose stream is open and that is merely slow to answer is alive; only another process in its place
         // shows that it is gone. Without a stream, silence does, too.
-        boolean isAlive = response.isPresent() || runtime.holder(holder.id()) == BrokerLiveness.Holder.LIVE;
+        boolean isAlive = response.isPresent() || runtime.holder(holder.id()) == BrokerLivenessTracker.Holder.LIVE;
         if (isAlive && !isOther) {
             pending.peer()
                     .close(

@@ -4,7 +4,7 @@ import io.grpc.BindableService;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TimeLimitedRunner;
-import io.lograft.broker.health.HealthSettings;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.http.StartupWaitReason;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
@@ -113,7 +113,7 @@ public final class ControllerNode implements AutoCloseable {
         this.fatal = fatal;
         this.loop = new EventLoop("controller", io.lograft.broker.concurrent.Clock.SYSTEM, 10_000, fatal);
         this.starter = new BlockingTaskPool("quorum-start", 1, fatal);
-        BrokerProbe probe = new BrokerProbe(loop, channels, settings.probeTimeoutMs());
+        ControllerToBrokerProbe probe = new ControllerToBrokerProbe(loop, channels, settings.probeTimeoutMs());
         UnreadHeartbeatBarrier heartbeats =
                 new UnreadHeartbeatBarrier(loop, check -> transport.afterSocketsAreRead(() -> loop.execute(check)));
         this.runtime = new ControllerRuntime(self, loop, settings, probe, heartbeats, this::submit);
@@ -130,7 +130,8 @@ public final class ControllerNode implements AutoCloseable {
      *
      * @param ownVitals of this broker, whose heartbeats do not arrive while its network thread is blocked
      */
-    public void startHealthChecks(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
+    public void startHealthChecks(
+            Supplier<BrokerVitals> ownVitals, Function<ClusterImage, SickBrokerDetectionSettings> settings) {
         runtime.health().start(ownVitals, settings);
     }
 

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the controller role on a voter. It holds the brokers' sessions, fences brokers as {@link BrokerLiveness}
+ * Runs the controller role on a voter. It holds the brokers' sessions, fences brokers as {@link BrokerLivenessTracker}
  * decides, and pushes every metadata change to all sessions. Sessions are refused while this voter is not the
  * controller. Owned by: controller loop, except for the listener methods, which only post to it.
  */
@@ -44,10 +44,10 @@ final class ControllerRuntime implements MetadataCommitListener {
     private final BrokerId self;
     private final EventLoop loop;
     private final ControllerSettings settings;
-    private final BrokerProbe probe;
+    private final ControllerToBrokerProbe probe;
     private final UnreadHeartbeatBarrier heartbeats;
     private final MetadataQuorumClient commands;
-    private final BrokerLiveness liveness;
+    private final BrokerLivenessTracker liveness;
     private final BrokerClockSkewDetector clocks = new BrokerClockSkewDetector();
     private final ControllerCommandBatcher<IsrProposal> proposals;
     private final ControllerCommandBatcher<HandOverRequest> leadershipTransfers;
@@ -68,7 +68,7 @@ final class ControllerRuntime implements MetadataCommitListener {
             BrokerId self,
             EventLoop loop,
             ControllerSettings settings,
-            BrokerProbe probe,
+            ControllerToBrokerProbe probe,
             UnreadHeartbeatBarrier heartbeats,
             MetadataQuorumClient commands) {
         this.self = self;
@@ -77,7 +77,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         this.settings = settings;
         this.probe = probe;
         this.heartbeats = heartbeats;
-        this.liveness = new BrokerLiveness(settings.liveness());
+        this.liveness = new BrokerLivenessTracker(settings.liveness());
         this.proposals = ControllerCommandBatcher.of(
                 loop,
                 IsrProposal::partition,
@@ -189,7 +189,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         term = newTerm;
         health.beginTerm();
         LOG.info("broker {} is the controller of term {}, at index {}", self, newTerm, image.index());
-        List<LivenessEffect> effects = new ArrayList<>();
+        List<BrokerLivenessEffect> effects = new ArrayList<>();
         liveness.elected(image, lastOtherLeader, loop.clock().nowMs(), effects);
         execute(effects);
         waiters.release();
@@ -260,7 +260,7 @@ final class ControllerRuntime implements MetadataCommitListener {
 
     private void fenceOverdue(long heardUntilMs) {
         if (isController) {
-            List<LivenessEffect> effects = new ArrayList<>();
+            List<BrokerLivenessEffect> effects = new ArrayList<>();
             liveness.controllerStalled(heardUntilMs, loop.clock().nowMs());
             liveness.tick(heardUntilMs, effects);
             execute(effects);
@@ -305,33 +305,34 @@ final class ControllerRuntime implements MetadataCommitListener {
         return health;
     }
 
-    private void execute(List<LivenessEffect> effects) {
-        for (LivenessEffect effect : effects) {
+    private void execute(List<BrokerLivenessEffect> effects) {
+        for (BrokerLivenessEffect effect : effects) {
             switch (effect) {
-                case LivenessEffect.Fence fence -> {
+                case BrokerLivenessEffect.Fence fence -> {
                     LOG.info("fencing {}", fence.brokers());
                     submitOrWarn(new MetadataCommand.FenceBrokers(fence.brokers()));
                 }
-                case LivenessEffect.Probe wanted ->
+                case BrokerLivenessEffect.Probe wanted ->
                     probe.probe(wanted.broker().id(), result -> probed(wanted.broker(), result));
             }
         }
     }
 
-    private void probed(BrokerRef broker, BrokerProbe.Result result) {
+    private void probed(BrokerRef broker, ControllerToBrokerProbe.Result result) {
         long nowMs = loop.clock().nowMs();
         switch (result) {
-            case BrokerProbe.Result.Responded responded ->
+            case ControllerToBrokerProbe.Result.Responded responded ->
                 liveness.probeSucceeded(broker, responded.response().getBrokerEpoch(), nowMs);
-            case BrokerProbe.Result.ConnectionRefused nobody -> liveness.probeRefused(broker, nowMs);
-            case BrokerProbe.Result.NoResponse noResponse -> loop.schedule(TICK_MS, () -> probeAgain(broker));
+            case ControllerToBrokerProbe.Result.ConnectionRefused nobody -> liveness.probeRefused(broker, nowMs);
+            case ControllerToBrokerProbe.Result.NoResponse noResponse ->
+                loop.schedule(TICK_MS, () -> probeAgain(broker));
         }
         tick();
     }
 
     private void probeAgain(BrokerRef broker) {
         if (isController) {
-            List<LivenessEffect> effects = new ArrayList<>();
+            List<BrokerLivenessEffect> effects = new ArrayList<>();
             liveness.probeTimedOut(broker, effects);
             execute(effects);
         }
@@ -390,7 +391,7 @@ final class ControllerRuntime implements MetadataCommitListener {
                 + image.broker(self).map(own -> " at " + own.address()).orElse("");
     }
 
-    BrokerLiveness.Holder holder(BrokerId broker) {
+    BrokerLivenessTracker.Holder holder(BrokerId broker) {
         return liveness.holder(broker);
     }
 
@@ -486,7 +487,7 @@ final class ControllerRuntime implements MetadataCommitListener {
         }
         if (isController) {
             LOG.info("the session of broker {} broke", peer.ref());
-            List<LivenessEffect> effects = new ArrayList<>();
+            List<BrokerLivenessEffect> effects = new ArrayList<>();
             liveness.streamBroke(peer.ref(), loop.clock().nowMs(), effects);
             execute(effects);
         }

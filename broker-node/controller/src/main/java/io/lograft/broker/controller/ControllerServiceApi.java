@@ -7,7 +7,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.transport.GrpcUnaryResponder;
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataReplyCodec;
-import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -116,7 +116,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
                     runtime.messageReceived(peer);
                     dispatch(request);
                 }
-            } catch (UnknownMetadataException | ClassCastException | IllegalArgumentException malformed) {
+            } catch (UnknownMetadataFormatException | ClassCastException | IllegalArgumentException malformed) {
                 peer.close(ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
             }
         }
@@ -166,7 +166,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         MetadataCommand command;
         try {
             command = decode(request.getCommand());
-        } catch (UnknownMetadataException unknown) {
+        } catch (UnknownMetadataFormatException unknown) {
             GrpcUnaryResponder.refuse(response, ErrorCode.UNSUPPORTED_VERSION, unknown.getMessage());
             return;
         }

@@ -7,10 +7,11 @@ package io.lograft.broker.controller;
  * @param probeTimeoutMs how long the controller waits for a broker to respond to a liveness probe
  * @param leaderReturn when leaderships return to their preferred replicas
  */
-public record ControllerSettings(LivenessSettings liveness, long probeTimeoutMs, PreferredLeaderSettings leaderReturn) {
+public record ControllerSettings(
+        BrokerLivenessSettings liveness, long probeTimeoutMs, PreferredLeaderSettings leaderReturn) {
 
     /** Creates settings with the default probe timeout. */
-    public static ControllerSettings of(LivenessSettings liveness, PreferredLeaderSettings leaderReturn) {
+    public static ControllerSettings of(BrokerLivenessSettings liveness, PreferredLeaderSettings leaderReturn) {
         return new ControllerSettings(liveness, 250, leaderReturn);
     }
 }

@@ -51,7 +51,7 @@ public final class BrokerHealthEvaluator {
         reports.put(broker, new Report(vitals, nowMs));
     }
 
-    public Decision evaluate(ClusterImage image, HealthSettings settings, long nowMs, long wallMs) {
+    public Decision evaluate(ClusterImage image, SickBrokerDetectionSettings settings, long nowMs, long wallMs) {
         reports.values().removeIf(report -> nowMs - report.timeMs() > reportAgeMaxMs);
         List<BrokerImage> brokers = image.replicaBrokers();
         trackers.keySet().retainAll(brokers.stream().map(BrokerImage::ref).collect(Collectors.toSet()));

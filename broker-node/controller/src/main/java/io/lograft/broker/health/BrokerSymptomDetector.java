@@ -31,7 +31,7 @@ final class BrokerSymptomDetector {
 
     private final ClusterImage image;
     private final SortedMap<BrokerId, BrokerHealthSample> vitals;
-    private final HealthSettings settings;
+    private final SickBrokerDetectionSettings settings;
     private final Map<BrokerId, Set<BrokerId>> blamedForLinks;
 
     /** {@code vitals} has the live brokers that may hold replicas, as far as they have reported recently. */
@@ -39,7 +39,7 @@ final class BrokerSymptomDetector {
             ClusterImage image,
             BrokerId controller,
             SortedMap<BrokerId, BrokerHealthSample> vitals,
-            HealthSettings settings) {
+            SickBrokerDetectionSettings settings) {
         this.image = image;
         this.vitals = vitals;
         this.settings = settings;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BrokerHealthEvaluatorTest {
     private final Map<Integer, BrokerHealthSample> vitals = new TreeMap<>();
     private BrokerHealthEvaluator judge = new BrokerHealthEvaluator(new BrokerId(1), 3_000);
-    private HealthSettings settings = new HealthSettings(true, 3_000, 100, 15_000);
+    private SickBrokerDetectionSettings settings = new SickBrokerDetectionSettings(true, 3_000, 100, 15_000);
     private ClusterImage image = ClusterImage.empty();
     private long nowMs;
     private int exclusions;
@@ -107,7 +107,7 @@ final class BrokerHealthEvaluatorTest {
     void anOperatorCanKeepTheDiagnosisAndEndTheActing() {
         disk(3, 3_000, 2, 0);
         after(250);
-        settings = new HealthSettings(false, 3_000, 100, 15_000);
+        settings = new SickBrokerDetectionSettings(false, 3_000, 100, 15_000);
         assertThat(after(250)).containsExactly("3 HUNG_DISK ADVISED");
     }
 

@@ -17,7 +17,7 @@ import java.util.Optional;
 final class CoordinatorLogReader {
     private static final int STEP_BYTES = 1 << 20;
 
-    private final CoordinatorPartition partition;
+    private final CoordinatorLogAccess partition;
     private final long endOffset;
     private final CoordinatorCore<?, ?> core;
     private long nextOffset = -1;
@@ -32,7 +32,7 @@ final class CoordinatorLogReader {
         DONE
     }
 
-    CoordinatorLogReader(CoordinatorPartition partition, long endOffset, CoordinatorCore<?, ?> core) {
+    CoordinatorLogReader(CoordinatorLogAccess partition, long endOffset, CoordinatorCore<?, ?> core) {
         this.partition = partition;
         this.endOffset = endOffset;
         this.core = core;

@@ -36,7 +36,7 @@ final class CoordinatorLogWriter {
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    private final CoordinatorPartition partition;
+    private final CoordinatorLogAccess partition;
     private final CoordinatorLoop loop;
     private final Runnable committed;
     private final BiConsumer<ErrorCode, String> inDoubt;
@@ -58,7 +58,7 @@ final class CoordinatorLogWriter {
 
     /** Creates a writer; {@code stuck} is called repeatedly, with the reason, while nothing can be appended. */
     CoordinatorLogWriter(
-            CoordinatorPartition partition,
+            CoordinatorLogAccess partition,
             CoordinatorLoop loop,
             Runnable committed,
             BiConsumer<ErrorCode, String> inDoubt,

@@ -80,7 +80,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
             EventLoop loop = loops.loopForKey(number);
             CoordinatorShard<C, Q, A> shard = new CoordinatorShard<>(
                     kind,
-                    CoordinatorPartition.of(partition),
+                    CoordinatorLogAccess.of(partition),
                     CoordinatorLoop.of(loop, isClockSound),
                     inbox -> cores.create(number, inbox));
             shards.put(partition.id(), new Hosted<>(shard, loop, partition));

@@ -46,7 +46,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     }
 
     private final CoordinatorKind<Q, A> kind;
-    private final CoordinatorPartition partition;
+    private final CoordinatorLogAccess partition;
     private final CoordinatorLoop loop;
     private final Function<CoordinatorInbox<A>, C> cores;
     private final CoordinatorLogWriter writer;
@@ -84,7 +84,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     /** Creates a shard; {@code cores} supplies an empty core each time the partition is loaded. */
     public CoordinatorShard(
             CoordinatorKind<Q, A> kind,
-            CoordinatorPartition partition,
+            CoordinatorLogAccess partition,
             CoordinatorLoop loop,
             Function<CoordinatorInbox<A>, C> cores) {
         this.kind = kind;

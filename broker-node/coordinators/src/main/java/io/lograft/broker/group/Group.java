@@ -52,7 +52,7 @@ public interface Group {
     List<GroupRecord> snapshot(GroupContext context);
 
     /** Why every group of this kind would refuse this request to join, whatever its members. */
-    Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupSettings settings);
+    Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings);
 
     /** Applies a durable change. */
     void replay(GroupRecord record);

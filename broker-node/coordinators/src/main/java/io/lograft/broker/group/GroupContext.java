@@ -14,7 +14,7 @@ public interface GroupContext {
     /** Returns the wall-clock time, for records and messages. */
     long wallMs();
 
-    GroupSettings settings();
+    GroupCoordinatorSettings settings();
 
     GroupCoordinatorTopicView topics();
 

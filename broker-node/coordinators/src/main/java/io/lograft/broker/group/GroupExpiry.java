@@ -27,7 +27,7 @@ final class GroupExpiry {
      */
     static final long BEFORE_LOADING = Long.MIN_VALUE;
 
-    private final GroupSettings settings;
+    private final GroupCoordinatorSettings settings;
     private final SortedMap<String, Group> groups;
     private final CommittedOffsets offsets;
     private final PendingTransactionalOffsets pending;
@@ -40,7 +40,7 @@ final class GroupExpiry {
     private long dueMs = Long.MAX_VALUE;
 
     GroupExpiry(
-            GroupSettings settings,
+            GroupCoordinatorSettings settings,
             SortedMap<String, Group> groups,
             CommittedOffsets offsets,
             PendingTransactionalOffsets pending) {

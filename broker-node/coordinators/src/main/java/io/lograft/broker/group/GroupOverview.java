@@ -77,7 +77,7 @@ public record GroupOverview(
             OpaqueBytes metadata,
             OpaqueBytes assignment,
             List<GroupRecord.HeldPartition> owned,
-            Subscription subscription,
+            GroupMemberSubscription subscription,
             List<PartitionId> target) {
         public Member {
             owned = List.copyOf(owned);

@@ -102,7 +102,7 @@ final class GroupProtocolConverter {
         return new ConsumerMemberState(
                 member.identity(),
                 member.timeouts(),
-                new Subscription("", List.copyOf(offer.topics()), ""),
+                new GroupMemberSubscription("", List.copyOf(offer.topics()), ""),
                 generation.generationId(),
                 member.joinedAtMs(),
                 new CurrentAssignment(

@@ -97,7 +97,7 @@ final class GroupProtocolMigration {
 
     /** During a rebalance the coordinator does not know which member reads which partition. */
     private static Optional<Refused> refusalIfFullOrRebalancing(
-            GroupOverview group, ConsumerHeartbeat request, GroupSettings settings) {
+            GroupOverview group, ConsumerHeartbeat request, GroupCoordinatorSettings settings) {
         if (!hasInstanceOf(group, request.identity()) && group.members().size() >= settings.membersMax()) {
             return Optional.of(Refused.groupFull(group.groupId(), settings.membersMax()));
         }

@@ -161,7 +161,7 @@ public sealed interface GroupRecord {
     record ConsumerMemberState(
             GroupMemberIdentity identity,
             GroupMemberTimeouts timeouts,
-            Subscription subscription,
+            GroupMemberSubscription subscription,
             int memberEpoch,
             long joinedAtMs,
             CurrentAssignment holdings,
@@ -175,7 +175,7 @@ public sealed interface GroupRecord {
         public ConsumerMemberState(
                 GroupMemberIdentity identity,
                 GroupMemberTimeouts timeouts,
-                Subscription subscription,
+                GroupMemberSubscription subscription,
                 int memberEpoch,
                 long joinedAtMs,
                 CurrentAssignment holdings,

@@ -91,7 +91,7 @@ public sealed interface GroupRequest {
             GroupMemberIdentity identity,
             int memberEpoch,
             GroupMemberTimeouts timeouts,
-            Subscription subscription,
+            GroupMemberSubscription subscription,
             Set<PartitionId> owned,
             long maxWaitMs,
             Set<Part> unchanged)
@@ -121,7 +121,7 @@ public sealed interface GroupRequest {
                 GroupMemberIdentity identity,
                 int memberEpoch,
                 GroupMemberTimeouts timeouts,
-                Subscription subscription,
+                GroupMemberSubscription subscription,
                 Set<PartitionId> owned,
                 long maxWaitMs) {
             this(groupId, identity, memberEpoch, timeouts, subscription, owned, maxWaitMs, Set.of());

@@ -39,7 +39,7 @@ public final class GroupShard {
     /** A tick visits all groups, so the next tick is delayed by one millisecond for every this many groups. */
     private static final int GROUPS_PER_PAUSE_MS = 100;
 
-    private final GroupSettings settings;
+    private final GroupCoordinatorSettings settings;
     private final GroupFactory factory;
     private final UnaryOperator<String> memberIds;
     private final SortedMap<String, Group> groups = new TreeMap<>();
@@ -48,7 +48,7 @@ public final class GroupShard {
     private final GroupTransactionMarkerHandler markers = new GroupTransactionMarkerHandler(pending);
     private final GroupOutputTopics outputs = new GroupOutputTopics();
     private final DelayedOffsetRequests held = new DelayedOffsetRequests(pending);
-    private final GroupMemberSizeEstimator memberSizes = new GroupMemberSizeEstimator();
+    private final GroupMemberHeapEstimator memberSizes = new GroupMemberHeapEstimator();
     private final GroupExpiry expiry;
     private final GroupProtocolMigration migration;
     private final GroupQueryHandler views;
@@ -64,7 +64,7 @@ public final class GroupShard {
 
     /** Creates a shard without groups; {@code memberIds} makes a random member id out of a client's name. */
     public GroupShard(
-            GroupSettings settings,
+            GroupCoordinatorSettings settings,
             GroupFactory factory,
             GroupCoordinatorTopicView topics,
             UnaryOperator<String> memberIds) {
@@ -434,7 +434,7 @@ public final class GroupShard {
         }
 
         @Override
-        public GroupSettings settings() {
+        public GroupCoordinatorSettings settings() {
             return settings;
         }
 

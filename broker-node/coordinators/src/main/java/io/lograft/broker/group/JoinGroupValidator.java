@@ -15,7 +15,7 @@ public final class JoinGroupValidator {
 
     private JoinGroupValidator() {}
 
-    public static Optional<Refused> refusal(Join request, GroupSettings settings) {
+    public static Optional<Refused> refusal(Join request, GroupCoordinatorSettings settings) {
         return malformed(request).or(() -> outOfBounds(request.timeouts(), settings));
     }
 
@@ -57,7 +57,7 @@ public final class JoinGroupValidator {
         return Math.max(longest, request.protocolType().length());
     }
 
-    private static Optional<Refused> outOfBounds(GroupMemberTimeouts requested, GroupSettings settings) {
+    private static Optional<Refused> outOfBounds(GroupMemberTimeouts requested, GroupCoordinatorSettings settings) {
         int sessionMs = resolved(requested, settings).sessionMs();
         if (sessionMs < settings.sessionMsMin() || sessionMs > settings.sessionMsMax()) {
             return Optional.of(new Refused(
@@ -73,7 +73,7 @@ public final class JoinGroupValidator {
     }
 
     /** Replaces each timeout of zero with the broker's default. */
-    public static GroupMemberTimeouts resolved(GroupMemberTimeouts requested, GroupSettings settings) {
+    public static GroupMemberTimeouts resolved(GroupMemberTimeouts requested, GroupCoordinatorSettings settings) {
         return new GroupMemberTimeouts(
                 requested.sessionMs() == 0 ? settings.sessionMsDefault() : requested.sessionMs(),
                 requested.rebalanceMs() == 0 ? settings.rebalanceMsDefault() : requested.rebalanceMs());

@@ -38,11 +38,11 @@ public record DeadRecordReference(long offset, Optional<Fingerprint> fingerprint
      * Returns true if the batch's record at this reference's offset is the record that was dead-lettered. The batch
      * must have a record at that offset.
      */
-    public boolean isIn(QueueBatch batch, Origin origin) {
+    public boolean isIn(QueueRecordBatchView batch, Origin origin) {
         return fingerprint.map(known -> matches(known, batch, origin)).orElse(true);
     }
 
-    private boolean matches(Fingerprint known, QueueBatch batch, Origin origin) {
+    private boolean matches(Fingerprint known, QueueRecordBatchView batch, Origin origin) {
         if (known.topicId().equals(Optional.of(origin.topic()))) {
             return batch.header().leaderEpoch() == known.epoch();
         }

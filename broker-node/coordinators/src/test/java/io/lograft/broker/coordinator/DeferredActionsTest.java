@@ -151,7 +151,7 @@ final class DeferredActionsTest {
         }
     }
 
-    private final class EmptyLog implements CoordinatorPartition {
+    private final class EmptyLog implements CoordinatorLogAccess {
         @Override
         public String name() {
             return "internal-0";

@@ -28,7 +28,7 @@ import java.util.function.IntSupplier;
  * A partition of an internal topic as its successive leaders see it, without replicas and disks. A batch is
  * committed after a delay; a change of leader may lose records that are not committed, and may find the log compacted.
  */
-public final class SimShardPartition<R> implements CoordinatorPartition {
+public final class SimShardPartition<R> implements CoordinatorLogAccess {
     /** Small, so that loading takes several reads. */
     private static final int READ_BYTES = 16 << 10;
 

@@ -31,8 +31,8 @@ class GroupShardTest {
     private static final TopicId ORDERS = new TopicId(1, 1);
     private static final TopicId RETURNS = new TopicId(2, 2);
     private static final long RETENTION_MS = 3_600_000;
-    private static final GroupSettings SETTINGS =
-            new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
+    private static final GroupCoordinatorSettings SETTINGS =
+            new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS);
 
     /** Topics that exist. */
     private record Catalog(Set<TopicId> topics, boolean isUpgraded) implements GroupCoordinatorTopicView {
@@ -136,7 +136,7 @@ class GroupShardTest {
                 new GroupMemberIdentity(memberId, "", "client", "10.0.0.1"),
                 epoch,
                 new GroupMemberTimeouts(10_000, 30_000),
-                new Subscription("", List.of("orders"), ""),
+                new GroupMemberSubscription("", List.of("orders"), ""),
                 Set.of(),
                 0));
     }

@@ -142,7 +142,8 @@ final class MigrationPlayer implements GoldenScripts.Player {
         GroupMigrationPolicy policy = GroupMigrationPolicy.valueOf(
                 options.getOrDefault("policy", "bidirectional").toUpperCase(Locale.ROOT));
         shard = new GroupShard(
-                new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 3, 100, 3_600_000, 0, 45_000, 3_000, policy),
+                new GroupCoordinatorSettings(
+                        1_000, 60_000, 10_000, 30_000, 50, 3, 100, 3_600_000, 0, 45_000, 3_000, policy),
                 (id, kind) -> kind == GroupKind.CLASSIC ? new ClassicGroup(id) : new ConsumerGroup(id),
                 new OneTopic(!options.containsKey("parity")),
                 name -> name);
@@ -181,7 +182,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
                         identity,
                         epoch,
                         TIMEOUTS,
-                        new Subscription(options.getOrDefault("assignor", ""), List.of(TOPIC.name()), ""),
+                        new GroupMemberSubscription(options.getOrDefault("assignor", ""), List.of(TOPIC.name()), ""),
                         owned.stream()
                                 .map(each -> new PartitionId(TOPIC.id(), each.partition()))
                                 .collect(Collectors.toSet()),

@@ -313,7 +313,7 @@ final class PendingTransactionalOffsetsTest {
                 new GroupMemberIdentity("a", "", "client", "10.0.0.1"),
                 0,
                 TIMEOUTS,
-                new Subscription("", List.of("orders"), ""),
+                new GroupMemberSubscription("", List.of("orders"), ""),
                 Set.of(),
                 0));
 
@@ -350,7 +350,7 @@ final class PendingTransactionalOffsetsTest {
         log.clear();
         log.addAll(compacted.values());
         shard = new GroupShard(
-                new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS),
+                new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, RETENTION_MS),
                 (groupId, kind) -> kind == GroupKind.CLASSIC ? new ClassicGroup(groupId) : new ConsumerGroup(groupId),
                 topics,
                 name -> name + "-id");

@@ -97,7 +97,7 @@ final class PlainConsumerGroup implements Group {
     }
 
     @Override
-    public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+    public Optional<Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings) {
         return Optional.empty();
     }
 

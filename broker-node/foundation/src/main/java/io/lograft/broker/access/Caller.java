@@ -4,7 +4,7 @@ import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
-import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -31,13 +31,13 @@ public record Caller(
         String clientId,
         String request,
         boolean isCharged,
-        ClientMeter meter) {
+        ClientConnectionUsageMeter meter) {
     private static final double NANOS_PER_PERCENT = 1e7;
 
     /** A caller whose traffic is not counted. */
     public Caller(
             BrokerAuthorizer authorizer, CallerIdentity identity, String clientId, String request, boolean isCharged) {
-        this(authorizer, identity, clientId, request, isCharged, ClientMeter.UNCOUNTED);
+        this(authorizer, identity, clientId, request, isCharged, ClientConnectionUsageMeter.UNCOUNTED);
     }
 
     private boolean isSubjectToAcls() {

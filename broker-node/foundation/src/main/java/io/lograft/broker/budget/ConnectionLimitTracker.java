@@ -40,7 +40,7 @@ public final class ConnectionLimitTracker<C> {
     private static final int SAVED_PAUSE_MS_PER_SLOT = 2;
 
     /** A connection that has to be closed. */
-    public record Closing<C>(C connection, ResourceLimitKind limit, String why) {}
+    public record Closing<C>(C connection, BrokerOverloadLimit limit, String why) {}
 
     private record Client(String address, Tenant tenant) {}
 
@@ -106,7 +106,7 @@ public final class ConnectionLimitTracker<C> {
         while (pending.size() > pendingMax()) {
             closings.add(new Closing<>(
                     pending.evict(),
-                    ResourceLimitKind.NEW_CONNECTIONS,
+                    BrokerOverloadLimit.NEW_CONNECTIONS,
                     "closed the oldest of " + (pending.size() + 1) + " connections that have not signed in"));
         }
         return closings;
@@ -121,28 +121,28 @@ public final class ConnectionLimitTracker<C> {
 
     /** Adds a connection to the HTTP port, where requests are short and connections are never authenticated. */
     public List<Closing<C>> arriveForHttp(C connection, String address) {
-        return arriveAmong(http, limits.httpMax(), ResourceLimitKind.HTTP_CONNECTIONS, connection, address);
+        return arriveAmong(http, limits.httpMax(), BrokerOverloadLimit.HTTP_CONNECTIONS, connection, address);
     }
 
     /** Adds a connection to the schema registry. It uses one of the clients' descriptors, not one of the probes'. */
     public List<Closing<C>> arriveForRegistry(C connection, String address) {
-        return arriveAtApi(registry, ResourceLimitKind.REGISTRY_CONNECTIONS, connection, address);
+        return arriveAtApi(registry, BrokerOverloadLimit.REGISTRY_CONNECTIONS, connection, address);
     }
 
     /** Adds a connection to the {@code rest://} listener, whose separate limit equals the registry's. */
     public List<Closing<C>> arriveForRest(C connection, String address) {
-        return arriveAtApi(rest, ResourceLimitKind.REST_CONNECTIONS, connection, address);
+        return arriveAtApi(rest, BrokerOverloadLimit.REST_CONNECTIONS, connection, address);
     }
 
     private List<Closing<C>> arriveAtApi(
-            PendingConnections<C> open, ResourceLimitKind limit, C connection, String address) {
+            PendingConnections<C> open, BrokerOverloadLimit limit, C connection, String address) {
         long left = limits.descriptors() - limits.reserve() - settledDescriptors() + open.size();
         int countMax = (int) Math.min(limits.registryMax(), Math.max(NEW_OF_ADDRESS_MIN, left));
         return arriveAmong(open, countMax, limit, connection, address);
     }
 
     private List<Closing<C>> arriveAmong(
-            PendingConnections<C> open, int countMax, ResourceLimitKind limit, C connection, String address) {
+            PendingConnections<C> open, int countMax, BrokerOverloadLimit limit, C connection, String address) {
         open.add(connection, address);
         if (open.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
             return List.of(tooManyOf(address, open.evictOf(address)));
@@ -169,7 +169,7 @@ public final class ConnectionLimitTracker<C> {
         Optional<C> displaced = isFull ? newestOfMajority(tenant) : Optional.empty();
         String full = "this broker has " + clients.size() + " connections of clients and takes no more";
         if (isFull && displaced.isEmpty()) {
-            return Optional.of(new Closing<>(connection, ResourceLimitKind.CONNECTIONS, full));
+            return Optional.of(new Closing<>(connection, BrokerOverloadLimit.CONNECTIONS, full));
         }
         pending.remove(connection);
         displaced.ifPresent(this::remove);
@@ -178,7 +178,7 @@ public final class ConnectionLimitTracker<C> {
         countByAddress.merge(address, 1, Integer::sum);
         byTenant.computeIfAbsent(tenant, first -> new LinkedHashSet<>()).add(connection);
         return displaced.map(other ->
-                new Closing<>(other, ResourceLimitKind.CONNECTIONS, full + "; closed one to let " + tenant + " in"));
+                new Closing<>(other, BrokerOverloadLimit.CONNECTIONS, full + "; closed one to let " + tenant + " in"));
     }
 
     private Optional<C> newestOfMajority(Tenant newcomer) {
@@ -208,7 +208,7 @@ public final class ConnectionLimitTracker<C> {
         String why = "closed the oldest of " + unverified.size() + " connections that claim to be a broker's";
         C oldest = unverified.evict();
         brokers.remove(oldest);
-        return Optional.of(new Closing<>(oldest, ResourceLimitKind.UNVERIFIED_BROKERS, why));
+        return Optional.of(new Closing<>(oldest, BrokerOverloadLimit.UNVERIFIED_BROKERS, why));
     }
 
     /**
@@ -262,7 +262,7 @@ public final class ConnectionLimitTracker<C> {
     private Closing<C> tooManyOf(String address, C connection) {
         return new Closing<>(
                 connection,
-                ResourceLimitKind.CONNECTIONS_OF_ADDRESS,
+                BrokerOverloadLimit.CONNECTIONS_OF_ADDRESS,
                 "address " + address + " may have " + config.maxOf(address) + " connections to this broker");
     }
 

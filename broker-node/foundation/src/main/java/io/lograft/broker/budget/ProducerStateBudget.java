@@ -113,7 +113,7 @@ public final class ProducerStateBudget {
             return Optional.empty();
         }
         return Optional.of(refusals.refuse(
-                ResourceLimitKind.PRODUCER_STATES,
+                BrokerOverloadLimit.PRODUCER_STATES,
                 "this broker has " + states() + " producer states, and takes no new producer of " + tenant
                         + " (client id '" + ClientUsageKey.shortened(clientId)
                         + "') until some expire; reuse producers instead of creating new ones"));

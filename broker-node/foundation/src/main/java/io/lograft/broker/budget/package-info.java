@@ -5,7 +5,7 @@
  * {@link io.lograft.broker.budget.MemoryBudgetCategory} sizes them so that they fit together. In a
  * {@link io.lograft.broker.budget.TenantByteBudget}, requests wait for their share.
  * {@link io.lograft.broker.budget.ConnectionLimitTracker} decides which connections stay. Every refusal names a
- * {@link io.lograft.broker.budget.ResourceLimitKind}.
+ * {@link io.lograft.broker.budget.BrokerOverloadLimit}.
  *
  * <p>Knows no protocol: the packages {@code transport}, {@code gateway} and {@code kafka} apply the decisions.
  */

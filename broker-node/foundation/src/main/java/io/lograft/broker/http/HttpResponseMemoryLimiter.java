@@ -1,7 +1,7 @@
 package io.lograft.broker.http;
 
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.ErrorCode;
@@ -26,7 +26,7 @@ public final class HttpResponseMemoryLimiter {
                 return WebResponse.refusal(
                         ErrorCode.BUSY,
                         budgets.refusals()
-                                .refuse(ResourceLimitKind.HTTP_RESPONSES, why)
+                                .refuse(BrokerOverloadLimit.HTTP_RESPONSES, why)
                                 .toString());
             }
         }

@@ -9,7 +9,7 @@ import io.lograft.broker.access.login.CredentialAuthenticator;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
-import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.client.transport.ClientChannelSecurity;
 import io.lograft.model.Failure;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -77,7 +77,7 @@ public final class BrokerTls {
                     }
                 })
                 .sslProvider(SslProvider.JDK));
-        dialling = ChannelSecurity.context(certificates::content);
+        dialling = ClientChannelSecurity.context(certificates::content);
     }
 
     private class KnownClients implements LiveTrust.Clients {

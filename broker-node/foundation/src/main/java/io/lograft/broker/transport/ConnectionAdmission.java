@@ -1,5 +1,6 @@
 package io.lograft.broker.transport;
 
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimitTracker;
 import io.lograft.broker.budget.ConnectionLimitTracker.Closing;
@@ -7,7 +8,6 @@ import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.ConnectionRateLimiter;
 import io.lograft.broker.budget.MemoryBudgetCategory;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.UnverifiedBrokerMemoryLimiter;
 import io.lograft.client.transport.Http2Tuning;
@@ -168,7 +168,7 @@ public final class ConnectionAdmission {
                 if (!permit.isAdmitted()) {
                     String why =
                             "a client at " + permit.address() + " did not sign in within " + time.toSeconds() + " s";
-                    budgets.refusals().refuse(ResourceLimitKind.SIGN_IN_TIME, why);
+                    budgets.refusals().refuse(BrokerOverloadLimit.SIGN_IN_TIME, why);
                     ConnectionCloser.closeGracefully(connection);
                 }
             };
@@ -216,7 +216,7 @@ public final class ConnectionAdmission {
                     + " that claims to be a broker's, because such connections hold too much memory";
             largest.channel()
                     .eventLoop()
-                    .execute(() -> close(new Closing<>(largest, ResourceLimitKind.UNVERIFIED_BROKERS, why)));
+                    .execute(() -> close(new Closing<>(largest, BrokerOverloadLimit.UNVERIFIED_BROKERS, why)));
         }
     }
 

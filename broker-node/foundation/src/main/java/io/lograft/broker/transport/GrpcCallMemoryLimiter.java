@@ -13,9 +13,9 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.MemoryBudgetCategory;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.proto.v1.LogServiceGrpc;
@@ -138,13 +138,13 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
                 && !leases.responses().hasRoom(-budgets.responses().shareMax() / TOLERANCE_PARTS)) {
             return refuse(
                     call,
-                    ResourceLimitKind.RESPONSE_MEMORY,
+                    BrokerOverloadLimit.RESPONSE_MEMORY,
                     leases.permit().tenant() + " leaves too many responses unread");
         }
         if (isWatch && !leases.watches().tryTake(1)) {
             return refuse(
                     call,
-                    ResourceLimitKind.METADATA_WATCHES,
+                    BrokerOverloadLimit.METADATA_WATCHES,
                     leases.permit().tenant() + " has too many clients at this broker");
         }
         Counted<Q, R> counted = new Counted<>(call, leases, method);
@@ -152,7 +152,7 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
                 next.startCall(counted, headers), () -> leases.watches().release(isWatch ? 1 : 0));
     }
 
-    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, ResourceLimitKind limit, String why) {
+    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, BrokerOverloadLimit limit, String why) {
         StatusRuntimeException busy = GrpcErrors.exception(budgets.refusals().refuse(limit, why));
         call.close(busy.getStatus(), busy.getTrailers());
         return new ServerCall.Listener<>() {};
@@ -210,7 +210,7 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
             if (isUnary && givesRecords && bytes > 0 && !leases.responses().hasRoom(bytes)) {
                 refuse(
                         this,
-                        ResourceLimitKind.RESPONSE_MEMORY,
+                        BrokerOverloadLimit.RESPONSE_MEMORY,
                         leases.permit().tenant() + " leaves too many responses unread");
                 return;
             }
@@ -274,7 +274,7 @@ public final class GrpcCallMemoryLimiter extends ServerTransportFilter implement
                     } else {
                         refuse(
                                 Counted.this,
-                                ResourceLimitKind.QUEUED_REQUESTS,
+                                BrokerOverloadLimit.QUEUED_REQUESTS,
                                 "too many requests of " + leases.permit().tenant() + " wait at this broker");
                     }
                 }

@@ -105,7 +105,7 @@ public final class GrpcRelayHandlerRegistry extends HandlerRegistry {
             call.close(unknown.getStatus(), unknown.getTrailers());
             return new ServerCall.Listener<>() {};
         }
-        return RelayedCall.start(call, channel.get(), method);
+        return RelayedGrpcCall.start(call, channel.get(), method);
     }
 
     private static MethodDescriptor<byte[], byte[]> descriptor(String fullName) {

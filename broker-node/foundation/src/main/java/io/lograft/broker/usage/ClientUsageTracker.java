@@ -38,7 +38,7 @@ public final class ClientUsageTracker {
             ClientUsageKey key, ClientSoftware software, int port, long sinceMs, ClientTrafficStats rates) {}
 
     private final LongSupplier wallMs;
-    private final Set<ClientMeter> meters = ConcurrentHashMap.newKeySet();
+    private final Set<ClientConnectionUsageMeter> meters = ConcurrentHashMap.newKeySet();
     private final PerClientMetricSeries series = new PerClientMetricSeries();
 
     /** The clients, with their rates per second. */
@@ -51,8 +51,8 @@ public final class ClientUsageTracker {
         this.wallMs = wallMs;
     }
 
-    ClientMeter open(ClientUsageKey key, int port, ClientSoftware software) {
-        ClientMeter meter = new ClientMeter(key, port, software, wallMs.getAsLong());
+    ClientConnectionUsageMeter open(ClientUsageKey key, int port, ClientSoftware software) {
+        ClientConnectionUsageMeter meter = new ClientConnectionUsageMeter(key, port, software, wallMs.getAsLong());
         meters.add(meter);
         return meter;
     }
@@ -82,8 +82,8 @@ public final class ClientUsageTracker {
     /** Returns each client's amounts since the last sample. */
     private Map<ClientUsageKey, Client> sampleMeters(long passedMs) {
         Map<ClientUsageKey, Client> counted = new HashMap<>();
-        for (Iterator<ClientMeter> all = meters.iterator(); all.hasNext(); ) {
-            ClientMeter meter = all.next();
+        for (Iterator<ClientConnectionUsageMeter> all = meters.iterator(); all.hasNext(); ) {
+            ClientConnectionUsageMeter meter = all.next();
             // Asked before the sample, so that the last counts of a closing connection are not lost.
             boolean isClosed = meter.isClosed();
             if (isClosed) {
@@ -123,7 +123,7 @@ public final class ClientUsageTracker {
     public synchronized List<Connection> connections() {
         return meters.stream()
                 .filter(meter -> !meter.isClosed())
-                .map(ClientMeter::describe)
+                .map(ClientConnectionUsageMeter::describe)
                 .sorted(Comparator.comparingDouble(
                         connection -> -connection.rates().weight()))
                 .toList();

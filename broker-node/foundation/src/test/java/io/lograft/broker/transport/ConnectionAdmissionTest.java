@@ -18,11 +18,11 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
 import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionLimitsConfig;
 import io.lograft.broker.budget.LimitRejectionCounter;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.GroupServiceGrpc;
@@ -101,7 +101,8 @@ final class ConnectionAdmissionTest {
             publish(new Client<>());
             begun.take();
             silent.getInputStream().readAllBytes();
-            assertThat(budgets.refusals().of(ResourceLimitKind.NEW_CONNECTIONS)).isEqualTo(1);
+            assertThat(budgets.refusals().of(BrokerOverloadLimit.NEW_CONNECTIONS))
+                    .isEqualTo(1);
         }
     }
 
@@ -235,7 +236,8 @@ final class ConnectionAdmissionTest {
         publish(new Client<>()).onNext(record(900 << 10));
 
         client.failure.join();
-        assertThat(budgets.refusals().of(ResourceLimitKind.UNVERIFIED_BROKERS)).isEqualTo(1);
+        assertThat(budgets.refusals().of(BrokerOverloadLimit.UNVERIFIED_BROKERS))
+                .isEqualTo(1);
     }
 
     private <Q, R> ClientCall<Q, R> relayedCall(MethodDescriptor<Q, R> method) {

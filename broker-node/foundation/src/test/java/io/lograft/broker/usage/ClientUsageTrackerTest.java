@@ -45,7 +45,7 @@ final class ClientUsageTrackerTest {
 
     @Test
     void aSteadyClientHasItsRatesAndTotals() {
-        ClientMeter meter = connect().of("shop", "orders");
+        ClientConnectionUsageMeter meter = connect().of("shop", "orders");
         for (int second = 0; second < 200; second++) {
             meter.received(1_000);
             meter.sent(50);

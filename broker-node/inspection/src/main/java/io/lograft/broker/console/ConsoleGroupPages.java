@@ -7,7 +7,7 @@ import io.lograft.broker.console.ConsoleQueryParameters.Paged;
 import io.lograft.broker.report.ExplainFindingsCollector;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.ShareGroupCommandGuard;
+import io.lograft.broker.report.ShareGroupAdminMisuseChecker;
 import io.lograft.client.ClusterHistory;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupDescription;
@@ -60,7 +60,7 @@ record ConsoleGroupPages(ConsoleRequest visit) {
     GroupList list() {
         Groups groups = visit.admin().groups();
         ConsoleQueryParameters query = visit.query();
-        List<GroupListing> listed = ShareGroupCommandGuard.withoutQueues(groups.list()).stream()
+        List<GroupListing> listed = ShareGroupAdminMisuseChecker.withoutQueues(groups.list()).stream()
                 .filter(group -> query.matchesFilter(group.groupId()))
                 .toList();
         List<String> shown =
@@ -89,8 +89,8 @@ record ConsoleGroupPages(ConsoleRequest visit) {
 
     GroupPage group(GroupLagSampleCache samples) {
         GroupDescription group = visit.admin().groups().describe(visit.query().text("group"));
-        if (ShareGroupCommandGuard.isQueue(group.kind())) {
-            throw ShareGroupCommandGuard.refusal(group.groupId(), "describe");
+        if (ShareGroupAdminMisuseChecker.isQueue(group.kind())) {
+            throw ShareGroupAdminMisuseChecker.refusal(group.groupId(), "describe");
         }
         List<Finding> findings = explain(group, samples);
         Set<TopicPartition> withFindings = findings.stream()

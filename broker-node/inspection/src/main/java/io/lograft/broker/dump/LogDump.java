@@ -46,8 +46,8 @@ public final class LogDump {
 
     private void directory(String path) throws IOException {
         List<String> names = ReadOnlyFiles.list(path).orElse(List.of());
-        if (MetadataDump.isMetadata(path)) {
-            new MetadataDump(out).dump(path);
+        if (MetadataDirectoryDump.isMetadata(path)) {
+            new MetadataDirectoryDump(out).dump(path);
         } else if (names.stream().anyMatch(RemoteStorageObjectDump::isRemote)) {
             for (String name :
                     names.stream().filter(RemoteStorageObjectDump::isRemote).toList()) {
@@ -98,8 +98,8 @@ public final class LogDump {
                 out.notice(child, -1, -1, "records that an unclean election or a repair has given up");
             } else if (name.endsWith("-damaged")) {
                 out.notice(child, -1, -1, "a damaged log that is set aside until its replica is in sync");
-            } else if (MetadataDump.isMetadata(child)) {
-                new MetadataDump(out).dump(child);
+            } else if (MetadataDirectoryDump.isMetadata(child)) {
+                new MetadataDirectoryDump(out).dump(child);
             } else {
                 out.notice(child, -1, -1, "not a directory of a partition");
             }
@@ -130,8 +130,8 @@ public final class LogDump {
         }
         if (RemoteStorageObjectDump.isRemote(name)) {
             RemoteStorageObjectDump.dump(out, path);
-        } else if (MetadataDump.isRaftLog(name)) {
-            new MetadataDump(out).dumpRaftLog(path);
+        } else if (MetadataDirectoryDump.isRaftLog(name)) {
+            new MetadataDirectoryDump(out).dumpRaftLog(path);
         } else if (base.isPresent() && isIndex(name)) {
             index(path, name, base.getAsLong());
         } else if (base.isPresent()) {

@@ -16,7 +16,7 @@ final class PartitionDump {
     private final LogDumpOutput out;
     private final LogDumpOptions options;
     private final PartitionDumpContext context;
-    private final LogConsistencyVerifier checks;
+    private final LogDumpConsistencyVerifier checks;
     private final JournalDump journals;
     private final JournalDump.Range journaled;
     private final String directory;
@@ -28,7 +28,7 @@ final class PartitionDump {
         this.journaled = journals.rangeOf(directory);
         this.context = PartitionDumpContext.of(directory, options.isCompacted(), journaled.fromOffset());
         this.journals = journals;
-        this.checks = new LogConsistencyVerifier(out, context);
+        this.checks = new LogDumpConsistencyVerifier(out, context);
     }
 
     /**

@@ -37,13 +37,13 @@ final class SegmentDump {
     private final LogDumpOutput out;
     private final LogDumpOptions options;
     private final PartitionDumpContext context;
-    private final LogConsistencyVerifier checks;
+    private final LogDumpConsistencyVerifier checks;
     private String path;
     private long base;
     private DumpedBatch suspect;
     private boolean isTorn;
 
-    SegmentDump(LogDumpOutput out, PartitionDumpContext context, LogConsistencyVerifier checks) {
+    SegmentDump(LogDumpOutput out, PartitionDumpContext context, LogDumpConsistencyVerifier checks) {
         this.out = out;
         this.options = out.options();
         this.context = context;
@@ -55,7 +55,7 @@ final class SegmentDump {
             throws IOException {
         PartitionDumpContext alone = new PartitionDumpContext(
                 LogDumpFileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());
-        SegmentDump dump = new SegmentDump(out, alone, new LogConsistencyVerifier(out, alone));
+        SegmentDump dump = new SegmentDump(out, alone, new LogDumpConsistencyVerifier(out, alone));
         dump.path = file.path();
         dump.base = baseOffset;
         dump.walk(file, position, position + sizeBytes, Optional.empty());

@@ -8,7 +8,7 @@ import io.lograft.broker.log.compact.CompactionSegmentGrouper;
 import io.lograft.broker.log.compact.CompactionSegmentInfo;
 import io.lograft.broker.log.compact.CompactionTransactionState;
 import io.lograft.broker.log.compact.OffsetMap;
-import io.lograft.broker.log.config.BatchRewriteLimit;
+import io.lograft.broker.log.config.BatchRewriteSizeLimit;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
@@ -273,7 +273,7 @@ public final class Compaction {
             return -1;
         }
         RecordCursor records =
-                RecordBatch.at(bytes, bytes.position()).records(BatchRewriteLimit.DECOMPRESSED_BYTES_MAX);
+                RecordBatch.at(bytes, bytes.position()).records(BatchRewriteSizeLimit.DECOMPRESSED_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (record.offset() >= from && record.hasKey()) {

@@ -1,7 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.cache.CachedBatchRange;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.record.BatchHeader;
@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 
 /**
  * Reads batches from an immutable snapshot of a partition's log: from the in-memory cache of its newest batches, from
- * the {@link ReadCache}, or else from the segment file. Batches from the file are verified, because a damaged batch
- * must reach neither consumers nor followers, which would reject it forever. Stateless.
+ * the {@link SegmentReadCache}, or else from the segment file. Batches from the file are verified, because a damaged
+ * batch must reach neither consumers nor followers, which would reject it forever. Stateless.
  */
 final class LogReader {
     private static final int READ_ATTEMPTS = 5;
@@ -55,7 +55,7 @@ final class LogReader {
     }
 
     static LogReadResult read(
-            LogView view, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            LogView view, long offset, LogReadSizeLimit limit, long endOffsetExclusive, SegmentReadCache.Loan memory)
             throws IOException {
         if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
             return new LogReadResult.OutOfRange(view.logStartOffset(), view.logEndOffset());
@@ -90,7 +90,8 @@ final class LogReader {
 
     /** Reads from a segment, using the ranges that other readers have cached and loading the rest. */
     private static LogReadResult.Batches readSegment(
-            LogView view, long offset, ReadLimit limit, long end, ReadCache.Loan memory) throws IOException {
+            LogView view, long offset, LogReadSizeLimit limit, long end, SegmentReadCache.Loan memory)
+            throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));
         FileVersion origin = new FileVersion(segment.log(), view.truncations());
         LogReadCollector collector = new LogReadCollector(offset, limit.bytesMax(), end);
@@ -100,7 +101,8 @@ final class LogReader {
             mayFitMore = run.isPresent() || collector.roomBytes() > memory.loadBytesMax();
             if (run.isEmpty()) {
                 int firstBytesMax = collector.isEmpty() ? limit.firstBatchBytesMax() : collector.roomBytes();
-                ReadLimit rest = new ReadLimit(Math.min(collector.roomBytes(), memory.loadBytesMax()), firstBytesMax);
+                LogReadSizeLimit rest =
+                        new LogReadSizeLimit(Math.min(collector.roomBytes(), memory.loadBytesMax()), firstBytesMax);
                 try {
                     run = load(view, origin, collector.nextOffset(), rest, end, memory);
                 } catch (CorruptLogException damage) {
@@ -121,7 +123,12 @@ final class LogReader {
      * beyond {@code end}.
      */
     private static Optional<CachedBatchRange> load(
-            LogView view, FileVersion origin, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+            LogView view,
+            FileVersion origin,
+            long offset,
+            LogReadSizeLimit limit,
+            long end,
+            SegmentReadCache.Loan memory)
             throws IOException {
         SegmentView segment = view.segment(view.segmentOf(offset));
         SegmentBatchScanner first = segment.seek(offset);

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.invariant.Check;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;
@@ -11,8 +11,8 @@ import io.lograft.broker.log.io.FileDeletionTask;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.OffsetAndTime;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.broker.log.state.SequenceCheckResult;
@@ -151,17 +151,17 @@ public final class PartitionLog {
     }
 
     /** Returns a producer's state, even for an unknown producer. */
-    public ProducerStatus producer(long producerId) {
+    public PartitionProducerStatus producer(long producerId) {
         return contents.producers().status(producerId);
     }
 
     /** All producers that are known. */
-    public List<ProducerStatus> producers() {
+    public List<PartitionProducerStatus> producers() {
         return contents.producers().statuses();
     }
 
     /** The producers with an open transaction, the oldest transaction first. */
-    public List<ProducerStatus> openTransactions() {
+    public List<PartitionProducerStatus> openTransactions() {
         return contents.producers().openTransactions();
     }
 
@@ -194,14 +194,19 @@ public final class PartitionLog {
      * one, none that reaches beyond {@code endOffsetExclusive}.
      */
     public LogReadResult read(long offset, int maxBytes, long endOffsetExclusive) throws IOException {
-        return read(offset, new ReadLimit(maxBytes, Integer.MAX_VALUE), endOffsetExclusive, ReadCache.unshared());
+        return read(
+                offset,
+                new LogReadSizeLimit(maxBytes, Integer.MAX_VALUE),
+                endOffsetExclusive,
+                SegmentReadCache.unshared());
     }
 
     /**
      * Reads whole batches from an offset, or nothing if the first is larger than the limit allows. Batches from a file
      * are shared with other readers, and are valid until the loan is closed. Any thread.
      */
-    public LogReadResult read(long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+    public LogReadResult read(
+            long offset, LogReadSizeLimit limit, long endOffsetExclusive, SegmentReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(
                 contents::view, v -> LogReader.read(v, offset, limit, endOffsetExclusive, memory));
@@ -212,7 +217,8 @@ public final class PartitionLog {
      * Any thread.
      */
     public ReadCommittedResult readCommitted(
-            long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory) throws IOException {
+            long offset, LogReadSizeLimit limit, long endOffsetExclusive, SegmentReadCache.Loan memory)
+            throws IOException {
         return LogReader.consistently(contents::view, view -> {
             LogReadResult read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
             long end = read instanceof LogReadResult.Batches batches ? batches.nextOffset() : offset;

@@ -1,7 +1,7 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.ProducerStateBudget;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.log.state.ProducerStates;
 
 /**
@@ -64,7 +64,7 @@ final class ProducerStateLimiter implements AutoCloseable {
         while (dropPart()) {
             budget.refusals()
                     .refuse(
-                            ResourceLimitKind.PRODUCER_OVERFLOW,
+                            BrokerOverloadLimit.PRODUCER_OVERFLOW,
                             name + " keeps only its newest " + states.count()
                                     + " producers, because this broker has far more than max.producer.states="
                                     + budget.statesMax());

@@ -3,7 +3,7 @@ package io.lograft.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.record.BatchHeader;
@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Readers of a log's files that share one {@link ReadCache}. */
+/** Readers of a log's files that share one {@link SegmentReadCache}. */
 final class CachedReadTest {
     private static final String SEGMENT = "orders-0/00000000000000000000.log";
     private static final LogConfig NO_TAIL = LogConfig.DEFAULTS.withTailBytesMax(0);
     private static final int ALL = 8 << 20;
 
     private final FaultyFileStore store = new FaultyFileStore();
-    private final ReadCache cache = new ReadCache(4 * ReadCache.BLOCK_BYTES, () -> 0);
+    private final SegmentReadCache cache = new SegmentReadCache(4 * SegmentReadCache.BLOCK_BYTES, () -> 0);
 
     @Test
     void laterReadersGetTheVerifiedBytesWithoutTheFile() throws IOException {
@@ -48,7 +48,7 @@ final class CachedReadTest {
         assertThat(read(log, 0, ALL)).isEqualTo(all);
         store.failReads(SEGMENT);
 
-        try (ReadCache.Loan loan = cache.loan()) {
+        try (SegmentReadCache.Loan loan = cache.loan()) {
             LogReadResult.Batches again = read(log, 0, ALL, Long.MAX_VALUE, loan);
             assertThat(again.slices()).hasSize(3).allMatch(ByteBuffer::isDirect);
             assertThat(bytes(again)).isEqualTo(all);
@@ -60,8 +60,8 @@ final class CachedReadTest {
         PartitionLog log = logOf(store, "a");
         int sizeBytes = read(log, 0, ALL).length;
 
-        try (ReadCache.Loan loan = cache.loan()) {
-            LogReadResult read = log.read(0, new ReadLimit(1, sizeBytes - 1), Long.MAX_VALUE, loan);
+        try (SegmentReadCache.Loan loan = cache.loan()) {
+            LogReadResult read = log.read(0, new LogReadSizeLimit(1, sizeBytes - 1), Long.MAX_VALUE, loan);
             assertThat(((LogReadResult.Batches) read).sizeBytes()).isZero();
         }
     }
@@ -184,7 +184,7 @@ final class CachedReadTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void everyAnswerIsThatOfTheFileAndStaysSoUntilItsLoanEnds(int seed) throws IOException {
-        record Unsent(ReadCache.Loan loan, LogReadResult.Batches batches, ByteBuffer expected) {}
+        record Unsent(SegmentReadCache.Loan loan, LogReadResult.Batches batches, ByteBuffer expected) {}
         Random random = new Random(seed);
         LogHarness harness = LogHarness.created(store, Compactions.compacted(NO_TAIL.withSegmentBytes(2048), 0));
         PartitionLog log = harness.log;
@@ -202,8 +202,8 @@ final class CachedReadTest {
                 long offset = random.nextLong(log.logEndOffset());
                 long end = random.nextBoolean() ? Long.MAX_VALUE : offset + random.nextInt(20);
                 int bytesMax = 1 + random.nextInt(1_500);
-                LogReadResult.Batches expected = read(log, offset, bytesMax, end, ReadCache.unshared());
-                ReadCache.Loan loan = cache.loan();
+                LogReadResult.Batches expected = read(log, offset, bytesMax, end, SegmentReadCache.unshared());
+                SegmentReadCache.Loan loan = cache.loan();
                 LogReadResult.Batches batches = read(log, offset, bytesMax, end, loan);
                 assertThat(batches.nextOffset()).isEqualTo(expected.nextOffset());
                 unsent.add(new Unsent(loan, batches, ByteBuffer.wrap(bytes(expected))));
@@ -237,18 +237,18 @@ final class CachedReadTest {
     }
 
     private byte[] read(PartitionLog log, long offset, int bytesMax) throws IOException {
-        try (ReadCache.Loan loan = cache.loan()) {
+        try (SegmentReadCache.Loan loan = cache.loan()) {
             return bytes(read(log, offset, bytesMax, Long.MAX_VALUE, loan));
         }
     }
 
     private static byte[] uncached(PartitionLog log, long offset, int bytesMax) throws IOException {
-        return bytes(read(log, offset, bytesMax, Long.MAX_VALUE, ReadCache.unshared()));
+        return bytes(read(log, offset, bytesMax, Long.MAX_VALUE, SegmentReadCache.unshared()));
     }
 
     private static LogReadResult.Batches read(
-            PartitionLog log, long offset, int bytesMax, long end, ReadCache.Loan loan) throws IOException {
-        return (LogReadResult.Batches) log.read(offset, new ReadLimit(bytesMax, Integer.MAX_VALUE), end, loan);
+            PartitionLog log, long offset, int bytesMax, long end, SegmentReadCache.Loan loan) throws IOException {
+        return (LogReadResult.Batches) log.read(offset, new LogReadSizeLimit(bytesMax, Integer.MAX_VALUE), end, loan);
     }
 
     private static byte[] bytes(LogReadResult.Batches batches) {

@@ -5,7 +5,7 @@ import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.Compactions.Seen;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheBudget;
@@ -14,7 +14,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.move.ReplicaFileCopier;
 import io.lograft.broker.log.state.AbortedTransaction;
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.record.BatchReader;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.io.IOException;
@@ -111,10 +111,14 @@ final class TransactionLogTest {
     void aReadThatBeginsAtAnAbortMarkerIsToldOfItsTransaction() throws IOException {
         append(Transactions.batch(A, 0, 0, "k", "a"), Transactions.batch(B, 0, 0, "k", "b"));
         append(Transactions.marker(B, 0, ABORT, 0), Transactions.marker(A, 0, ABORT, 0));
-        ReadLimit one = new ReadLimit(1, Integer.MAX_VALUE);
-        assertThat(harness.log.readCommitted(0, one, 4, ReadCache.unshared()).aborted())
+        LogReadSizeLimit one = new LogReadSizeLimit(1, Integer.MAX_VALUE);
+        assertThat(harness.log
+                        .readCommitted(0, one, 4, SegmentReadCache.unshared())
+                        .aborted())
                 .containsExactly(new AbortedTransaction(A, 0, 3, 4));
-        assertThat(harness.log.readCommitted(2, one, 4, ReadCache.unshared()).aborted())
+        assertThat(harness.log
+                        .readCommitted(2, one, 4, SegmentReadCache.unshared())
+                        .aborted())
                 .containsExactly(new AbortedTransaction(B, 1, 2, 0), new AbortedTransaction(A, 0, 3, 4));
     }
 
@@ -124,7 +128,7 @@ final class TransactionLogTest {
         roll();
         harness.log.truncateTo(1, nowMs);
         assertThat(harness.log.openTransactions())
-                .extracting(ProducerStatus::openOffset)
+                .extracting(PartitionProducerStatus::openOffset)
                 .containsExactly(0L);
         assertThat(harness.log.producer(A).markerNumber()).isEqualTo(-1);
         assertThat(files(".txnindex")).isEmpty();
@@ -180,7 +184,7 @@ final class TransactionLogTest {
         Transactions.refill(follower, harness.log, nowMs);
 
         assertThat(follower.openTransactions())
-                .extracting(ProducerStatus::producerId)
+                .extracting(PartitionProducerStatus::producerId)
                 .containsExactly(A);
     }
 

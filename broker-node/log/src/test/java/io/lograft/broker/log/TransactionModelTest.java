@@ -11,7 +11,7 @@ import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.FaultyFileStore.PowerCut;
 import io.lograft.broker.log.io.FileDeletionTask;
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker.Outcome;
@@ -284,7 +284,7 @@ final class TransactionModelTest {
             assertThat(stable).as("last stable offset").isBetween(lowest, highest);
         }
 
-        private void compareProducer(ProducerStatus found, Standing expected, long start) {
+        private void compareProducer(PartitionProducerStatus found, Standing expected, long start) {
             if (expected.openOffset < 0 || expected.openOffset >= start) {
                 assertThat(found.openOffset()).as("%s", found).isEqualTo(expected.openOffset);
             }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.Compactions.Seen;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -44,8 +44,8 @@ final class Transactions {
     static List<Seen> readCommitted(PartitionLog log, long from, long end, int maxBytes) throws IOException {
         List<Seen> seen = new ArrayList<>();
         for (long next = from; next < end; ) {
-            ReadCommittedResult read =
-                    log.readCommitted(next, new ReadLimit(maxBytes, Integer.MAX_VALUE), end, ReadCache.unshared());
+            ReadCommittedResult read = log.readCommitted(
+                    next, new LogReadSizeLimit(maxBytes, Integer.MAX_VALUE), end, SegmentReadCache.unshared());
             LogReadResult.Batches batches = (LogReadResult.Batches) read.read();
             if (batches.nextOffset() == next) {
                 // The batch reaches over the end.

@@ -96,7 +96,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
 
     private final Request request;
     private final Mirror mirror;
-    private final MirrorChangeOverCommandBuilder log;
+    private final MirrorChangeOverMetadataBuilder log;
     private final MirrorSourceQuiescenceCheck quiescence = new MirrorSourceQuiescenceCheck();
     private final Set<String> notes = new LinkedHashSet<>();
 
@@ -121,7 +121,7 @@ public final class MirrorChangeOver implements MirrorChangeOverCore {
         this.mirror = image.mirrors()
                 .named(request.mirror())
                 .orElseThrow(() -> MirrorFailures.of(MirrorCommandHandler.unknown(request.mirror())));
-        this.log = MirrorChangeOverCommandBuilder.of(image, mirror.name(), id, self.value());
+        this.log = MirrorChangeOverMetadataBuilder.of(image, mirror.name(), id, self.value());
         this.topics = chosen(image);
         boolean isRunning = mirror.state() == Mirror.State.RUNNING;
         if (!request.isFailover() && !isRunning && !topics.isEmpty()) {

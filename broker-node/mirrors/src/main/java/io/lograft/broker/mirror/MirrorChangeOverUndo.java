@@ -49,7 +49,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
         CLEARING
     }
 
-    private final MirrorChangeOverCommandBuilder log;
+    private final MirrorChangeOverMetadataBuilder log;
     private final Collection<TopicId> topics;
 
     /** Why the attempt has failed; empty if no operator waits. */
@@ -64,7 +64,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     private boolean isStepStored;
 
     private MirrorChangeOverUndo(
-            MirrorChangeOverCommandBuilder log,
+            MirrorChangeOverMetadataBuilder log,
             Collection<TopicId> topics,
             Set<String> frozen,
             Optional<RequestFailedException> cause) {
@@ -78,7 +78,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     /** Creates the undo for a failed attempt's own run. It tries once, and then fails with the cause. */
     static MirrorChangeOverUndo after(
             RequestFailedException cause,
-            MirrorChangeOverCommandBuilder log,
+            MirrorChangeOverMetadataBuilder log,
             Collection<TopicId> topics,
             Set<String> frozen) {
         return new MirrorChangeOverUndo(log, topics, frozen, Optional.of(cause));
@@ -87,7 +87,7 @@ public final class MirrorChangeOverUndo implements MirrorChangeOverCore {
     /** Creates the undo for an abandoned attempt. It retries until it succeeds, or another attempt takes over. */
     public static MirrorChangeOverUndo ofAbandoned(MirrorProgress progress, long id, BrokerId self) {
         MirrorChangeOverUndo undo = new MirrorChangeOverUndo(
-                new MirrorChangeOverCommandBuilder(progress.mirror(), id, self.value(), true),
+                new MirrorChangeOverMetadataBuilder(progress.mirror(), id, self.value(), true),
                 List.of(),
                 Set.of(),
                 Optional.empty());

@@ -1,7 +1,7 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.ReadMemory;
@@ -72,7 +72,7 @@ public final class EmbeddedConsumerMemoryBudget {
             refusalCount.incrementAndGet();
             refusal = budgets.refusals()
                     .refuse(
-                            ResourceLimitKind.READ_MEMORY,
+                            BrokerOverloadLimit.READ_MEMORY,
                             "this broker has no memory for " + bytes + " more bytes of records for " + tenant);
             return false;
         }

@@ -6,8 +6,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.GrpcCallerContext;
@@ -58,8 +58,10 @@ import org.slf4j.LoggerFactory;
 public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogServiceApi.class);
 
-    private static final PublishSession.Limits PUBLISH_STREAM = new PublishSession.Limits(1_000, 1 << 20);
-    private static final PublishSession.Limits BATCH_STREAM = new PublishSession.Limits(5_000, 8 << 20);
+    private static final SimpleApiPublishSession.Limits PUBLISH_STREAM =
+            new SimpleApiPublishSession.Limits(1_000, 1 << 20);
+    private static final SimpleApiPublishSession.Limits BATCH_STREAM =
+            new SimpleApiPublishSession.Limits(5_000, 8 << 20);
 
     private static final int RECORDS_DEFAULT = 100;
     private static final int RECORDS_MAX = 10_000;
@@ -71,14 +73,14 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private final SimpleApiQueueClient queues;
     private final BrokerResourcePools budgets;
     private final EmbeddedConsumerMemoryBudget reading;
-    private final TenantCallExecutor publishCalls;
-    private final TenantCallExecutor publishStreams;
+    private final SimpleApiCallExecutor publishCalls;
+    private final SimpleApiCallExecutor publishStreams;
     private final NamedProducerPartitionLimiter publishers;
-    private final TenantCallExecutor fetchCalls;
-    private final TenantCallExecutor subscribeStreams;
-    private final Set<SubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
-    private final Set<SimpleApiWorkerSession> workSessions = ConcurrentHashMap.newKeySet();
-    private final Set<PublishSession<?, ?>> publishSessions = ConcurrentHashMap.newKeySet();
+    private final SimpleApiCallExecutor fetchCalls;
+    private final SimpleApiCallExecutor subscribeStreams;
+    private final Set<SimpleApiSubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
+    private final Set<SimpleApiQueueWorkerSession> workSessions = ConcurrentHashMap.newKeySet();
+    private final Set<SimpleApiPublishSession<?, ?>> publishSessions = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates the service. Its embedded client connects to this broker on first use.
@@ -91,11 +93,11 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
             Consumer<Throwable> fatal) {
-        this(new SdkSimpleApiBackend(clients), limits, budgets, reading, fatal);
+        this(new EmbeddedSdkSimpleApiBackend(clients), limits, budgets, reading, fatal);
     }
 
     private LogServiceApi(
-            SdkSimpleApiBackend gateway,
+            EmbeddedSdkSimpleApiBackend gateway,
             SimpleApiLimits limits,
             BrokerResourcePools budgets,
             EmbeddedConsumerMemoryBudget reading,
@@ -114,15 +116,15 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         this.gateway = gateway;
         this.budgets = budgets;
         this.reading = reading;
-        this.publishCalls = new TenantCallExecutor(
-                ResourceLimitKind.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
-        this.publishStreams = new TenantCallExecutor(
-                ResourceLimitKind.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
+        this.publishCalls = new SimpleApiCallExecutor(
+                BrokerOverloadLimit.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
+        this.publishStreams = new SimpleApiCallExecutor(
+                BrokerOverloadLimit.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
         this.publishers = new NamedProducerPartitionLimiter(limits.publishStreams(), budgets.refusals());
-        this.subscribeStreams = new TenantCallExecutor(
-                ResourceLimitKind.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
-        this.fetchCalls =
-                new TenantCallExecutor(ResourceLimitKind.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
+        this.subscribeStreams = new SimpleApiCallExecutor(
+                BrokerOverloadLimit.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
+        this.fetchCalls = new SimpleApiCallExecutor(
+                BrokerOverloadLimit.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
     }
 
     @Override
@@ -243,13 +245,13 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     }
 
     private <Q, R> StreamObserver<Q> publish(
-            PublishMessageAdapter<Q, R> form, PublishSession.Limits limits, StreamObserver<R> responses) {
+            PublishMessageAdapter<Q, R> form, SimpleApiPublishSession.Limits limits, StreamObserver<R> responses) {
         Optional<Caller> caller = GrpcCallerContext.current();
         // A leader counts new producers by client, so it has to know an anonymous one's address too.
         Optional<CallerIdentity> user = caller.map(Caller::identity).filter(who -> !who.isBroker());
         Tenant tenant = tenant();
         SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
-        PublishSession<Q, R> session = new PublishSession<>(
+        SimpleApiPublishSession<Q, R> session = new SimpleApiPublishSession<>(
                 form,
                 (ServerCallStreamObserver<R>) responses,
                 name -> name.isEmpty()
@@ -273,8 +275,8 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> responses) {
         Tenant tenant = tenant();
         SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
-        SubscribeSession session =
-                new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses, queued);
+        SimpleApiSubscribeSession session =
+                new SimpleApiSubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses, queued);
         SimpleApiMemberIdentity client = SimpleApiMemberIdentity.ofThisCall();
         Runnable serving = () -> {
             try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
@@ -299,8 +301,8 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> responses) {
         Tenant tenant = tenant();
         SimpleApiRequestMemory queued = new SimpleApiRequestMemory(budgets, tenant);
-        SimpleApiWorkerSession session =
-                new SimpleApiWorkerSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
+        SimpleApiQueueWorkerSession session =
+                new SimpleApiQueueWorkerSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
         SimpleApiMemberIdentity client = SimpleApiMemberIdentity.ofThisCall();
         Runnable serving = () -> {
             try (EmbeddedConsumerMemoryBudget.ConsumerMemory memory = reading.open(tenant)) {
@@ -346,7 +348,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     }
 
     private <R extends Message> void run(
-            TenantCallExecutor executor,
+            SimpleApiCallExecutor executor,
             Message request,
             String topic,
             StreamObserver<R> response,
@@ -386,9 +388,9 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     /** Ends the embedded client; calls that wait end soon. */
     @Override
     public void close() {
-        publishSessions.forEach(PublishSession::stop);
-        subscribeSessions.forEach(SubscribeSession::stop);
-        workSessions.forEach(SimpleApiWorkerSession::stop);
+        publishSessions.forEach(SimpleApiPublishSession::stop);
+        subscribeSessions.forEach(SimpleApiSubscribeSession::stop);
+        workSessions.forEach(SimpleApiQueueWorkerSession::stop);
         publishStreams.close();
         subscribeStreams.close();
         gateway.close();

@@ -1,7 +1,7 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.LimitRejectionCounter;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.client.LograftException;
@@ -67,7 +67,7 @@ final class NamedProducerPartitionLimiter {
 
     private Failure refuse(Tenant tenant) {
         return refusals.refuse(
-                ResourceLimitKind.PUBLISH_STREAMS,
+                BrokerOverloadLimit.PUBLISH_STREAMS,
                 tenant + " has its share of the " + partitions.held()
                         + " partitions that the publishers at this broker write to");
     }

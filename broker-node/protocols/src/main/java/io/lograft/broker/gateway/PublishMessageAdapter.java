@@ -1,6 +1,6 @@
 package io.lograft.broker.gateway;
 
-import io.lograft.broker.gateway.PendingPublishes.PublishResults;
+import io.lograft.broker.gateway.PublishStreamRequestTracker.PublishResults;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishBatchResponse;
 import io.lograft.proto.v1.PublishOneRequest;
@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * Gives the messages of the gRPC Publish (one record) and PublishBatch streams a common form, so that a
- * {@link PublishSession} can treat a single record as a batch of one. Pure.
+ * {@link SimpleApiPublishSession} can treat a single record as a batch of one. Pure.
  */
 record PublishMessageAdapter<Q, R>(Function<Q, PublishBatchRequest> batch, Function<PublishResults, R> response) {
     static final PublishMessageAdapter<PublishRequest, PublishResponse> SINGLE = new PublishMessageAdapter<>(

@@ -23,24 +23,24 @@ import java.util.function.Function;
  * clients without an SDK). It calls the SDK with the caller's permissions and leaves authorization to the queue's
  * coordinator, which alone knows the queue's topics. All methods block. Thread-safe.
  */
-record SimpleApiQueueClient(Function<Optional<CallerIdentity>, PerUserClientPool.Lease> clients) {
+record SimpleApiQueueClient(Function<Optional<CallerIdentity>, EmbeddedClientPool.Lease> clients) {
     private static final int WAIT_MS_DEFAULT = 2_000;
     private static final int WAIT_MS_MAX = 30_000;
 
     /** Returns a client that acts for the user, or for the broker if there is no user. */
-    PerUserClientPool.Lease clientOf(Optional<CallerIdentity> user) {
+    EmbeddedClientPool.Lease clientOf(Optional<CallerIdentity> user) {
         return clients.apply(user);
     }
 
     ReceiveOneResponse receiveOne(
             ReceiveOneRequest request, Optional<CallerIdentity> user, ReadMemory memory, BooleanSupplier isCancelled) {
-        QueueWorkRequestValidator.checkQueue(request.getQueue(), request.getTopicsList());
+        SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), request.getTopicsList());
         int waitMs = request.getMaxWaitMs() == 0 ? WAIT_MS_DEFAULT : request.getMaxWaitMs();
-        QueueWorkRequestValidator.check(
+        SimpleApiQueueRequestValidator.check(
                 waitMs > 0 && waitMs <= WAIT_MS_MAX, "max_wait_ms " + waitMs + " is not in 0.." + WAIT_MS_MAX);
         QueueOptions options =
                 QueueOptions.defaults().withReceipts().withRecordsMax(1).withMemory(memory);
-        try (PerUserClientPool.Lease client = clientOf(user);
+        try (EmbeddedClientPool.Lease client = clientOf(user);
                 QueueConsumer worker = client.cluster().queue(request.getQueue(), options)) {
             ReceiveOneResponse.Builder response = ReceiveOneResponse.newBuilder();
             for (Delivery delivery : worker.subscribe(request.getTopicsList()).receive(Duration.ofMillis(waitMs))) {
@@ -60,9 +60,9 @@ record SimpleApiQueueClient(Function<Optional<CallerIdentity>, PerUserClientPool
     }
 
     SettleOneResponse settleOne(SettleOneRequest request, Optional<CallerIdentity> user) {
-        QueueWorkRequestValidator.checkQueue(request.getQueue(), List.of());
-        DeliveryOutcome outcome = QueueWorkRequestValidator.outcome(request);
-        try (PerUserClientPool.Lease client = clientOf(user)) {
+        SimpleApiQueueRequestValidator.checkQueue(request.getQueue(), List.of());
+        DeliveryOutcome outcome = SimpleApiQueueRequestValidator.outcome(request);
+        try (EmbeddedClientPool.Lease client = clientOf(user)) {
             client.cluster().queues().settle(request.getQueue(), request.getReceipt(), outcome);
             return SettleOneResponse.getDefaultInstance();
         } catch (IllegalArgumentException beyondRetention) {

@@ -1,8 +1,8 @@
 package io.lograft.broker.gateway;
 
 import io.grpc.StatusRuntimeException;
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.wire.GrpcErrors;
@@ -67,7 +67,9 @@ final class SimpleApiRequestMemory implements AutoCloseable {
     /** Counts a rejection, and returns the BUSY error that ends the call. */
     StatusRuntimeException refusal() {
         return GrpcErrors.exception(budgets.refusals()
-                .refuse(ResourceLimitKind.QUEUED_REQUESTS, "too many requests of " + tenant + " wait at this broker"));
+                .refuse(
+                        BrokerOverloadLimit.QUEUED_REQUESTS,
+                        "too many requests of " + tenant + " wait at this broker"));
     }
 
     @Override

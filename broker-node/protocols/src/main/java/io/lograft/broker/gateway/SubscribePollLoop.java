@@ -29,12 +29,12 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     /** After this long without progress a stream gives its records back if another reader needs the memory. */
     private static final long YIELD_NS = 1_000_000_000;
 
-    private final SubscribeSession session;
+    private final SimpleApiSubscribeSession session;
     private final Function<SubscribeRequest.Start, SubscribeStreamReader> readers;
     private final ArrayDeque<LogRecord> pending = new ArrayDeque<>();
     private final Set<TopicPartition> assigned = new HashSet<>();
     private final Set<TopicPartition> releasing = new HashSet<>();
-    private SubscribeOffsetCommitter commits;
+    private SubscribeStreamOffsetCommitter commits;
     private SubscribeStreamReader reader;
     private boolean hasGroup;
     private long releaseMs;
@@ -43,7 +43,8 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
     private boolean isLeaving;
     private long lastSentNs = System.nanoTime();
 
-    SubscribePollLoop(SubscribeSession session, Function<SubscribeRequest.Start, SubscribeStreamReader> readers) {
+    SubscribePollLoop(
+            SimpleApiSubscribeSession session, Function<SubscribeRequest.Start, SubscribeStreamReader> readers) {
         this.session = session;
         this.readers = readers;
     }
@@ -67,7 +68,7 @@ final class SubscribePollLoop implements SubscribeStreamReader.AssignmentListene
         creditBytes = start.getCreditBytes();
         reader = readers.apply(start);
         try {
-            commits = new SubscribeOffsetCommitter(session, reader);
+            commits = new SubscribeStreamOffsetCommitter(session, reader);
             session.setWaker(reader::wakeUp);
             reader.begin(this);
             while (!session.hasEnded()) {

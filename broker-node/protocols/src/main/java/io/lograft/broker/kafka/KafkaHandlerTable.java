@@ -24,10 +24,10 @@ import io.lograft.broker.kafka.fetch.ListOffsetsHandler;
 import io.lograft.broker.kafka.fetch.OffsetForLeaderEpochHandler;
 import io.lograft.broker.kafka.group.ClassicMembershipHandlers;
 import io.lograft.broker.kafka.group.ConsumerGroupDescribeHandler;
-import io.lograft.broker.kafka.group.ConsumerHeartbeatHandler;
 import io.lograft.broker.kafka.group.FindCoordinatorHandler;
 import io.lograft.broker.kafka.group.GroupAdminHandlers;
 import io.lograft.broker.kafka.group.GroupOffsetHandlers;
+import io.lograft.broker.kafka.group.KafkaConsumerHeartbeatHandler;
 import io.lograft.broker.kafka.group.OffsetDeletionHandler;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.produce.DescribeProducersHandler;
@@ -35,12 +35,12 @@ import io.lograft.broker.kafka.produce.InitProducerIdHandler;
 import io.lograft.broker.kafka.produce.ProduceHandler;
 import io.lograft.broker.kafka.security.AclHandlers;
 import io.lograft.broker.kafka.security.QuotaHandlers;
-import io.lograft.broker.kafka.security.ScramHandlers;
+import io.lograft.broker.kafka.security.ScramCredentialHandlers;
 import io.lograft.broker.kafka.share.ShareFetchAndAckHandlers;
-import io.lograft.broker.kafka.share.ShareMemberHandlers;
-import io.lograft.broker.kafka.share.ShareOffsetHandlers;
+import io.lograft.broker.kafka.share.ShareGroupOffsetAdminHandlers;
+import io.lograft.broker.kafka.share.ShareHeartbeatAndDescribeHandlers;
 import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
-import io.lograft.broker.kafka.transaction.TransactionHandlers;
+import io.lograft.broker.kafka.transaction.TransactionalProducerHandlers;
 import io.lograft.broker.kafka.transaction.TxnOffsetCommitHandler;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.queue.service.DeadLetterTopicAuthorizer;
@@ -144,7 +144,7 @@ public final class KafkaHandlerTable {
         handlers.put(ApiKeys.SYNC_GROUP, membership::sync);
         handlers.put(ApiKeys.HEARTBEAT, membership::heartbeat);
         handlers.put(ApiKeys.LEAVE_GROUP, membership::leave);
-        handlers.put(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerHeartbeatHandler(cluster, groups));
+        handlers.put(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new KafkaConsumerHeartbeatHandler(cluster, groups));
         handlers.put(ApiKeys.OFFSET_COMMIT, offsets::commit);
         handlers.put(ApiKeys.OFFSET_FETCH, offsets::fetch);
         handlers.put(ApiKeys.OFFSET_DELETE, new OffsetDeletionHandler(cluster, groups));
@@ -152,8 +152,8 @@ public final class KafkaHandlerTable {
     }
 
     private void addShareGroups(ShareGroupService shareGroups) {
-        ShareMemberHandlers members = new ShareMemberHandlers(cluster, shareGroups);
-        ShareOffsetHandlers offsets = new ShareOffsetHandlers(cluster, shareGroups);
+        ShareHeartbeatAndDescribeHandlers members = new ShareHeartbeatAndDescribeHandlers(cluster, shareGroups);
+        ShareGroupOffsetAdminHandlers offsets = new ShareGroupOffsetAdminHandlers(cluster, shareGroups);
         ShareFetchAndAckHandlers records = new ShareFetchAndAckHandlers(
                 new ShareFetchAndAckHandlers.Environment(cluster, shareGroups.queues(), fetchMemory, metrics));
         handlers.put(ApiKeys.SHARE_GROUP_HEARTBEAT, members::heartbeat);
@@ -167,7 +167,7 @@ public final class KafkaHandlerTable {
 
     private void addTransactions(TransactionCoordinatorService transactions, ProducerIdAllocator producerIds) {
         areTransactionsAvailable = transactions::isAvailable;
-        TransactionHandlers producers = new TransactionHandlers(cluster, transactions);
+        TransactionalProducerHandlers producers = new TransactionalProducerHandlers(cluster, transactions);
         TransactionAdminHandlers tools = new TransactionAdminHandlers(cluster, transactions);
         handlers.put(ApiKeys.INIT_PRODUCER_ID, new InitProducerIdHandler(producerIds, producers));
         handlers.put(ApiKeys.ADD_PARTITIONS_TO_TXN, producers::addPartitions);
@@ -223,7 +223,7 @@ public final class KafkaHandlerTable {
 
     public KafkaHandlerTable addSecurity(UserAclQuotaChangeService changes) {
         AclHandlers rules = new AclHandlers(cluster, changes);
-        ScramHandlers passwords = new ScramHandlers(cluster, changes);
+        ScramCredentialHandlers passwords = new ScramCredentialHandlers(cluster, changes);
         QuotaHandlers quotas = new QuotaHandlers(cluster, changes);
         handlers.put(
                 ApiKeys.SASL_HANDSHAKE,

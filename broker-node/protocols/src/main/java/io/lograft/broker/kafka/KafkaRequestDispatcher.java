@@ -11,7 +11,7 @@ import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.connection.UnreadableRequestException;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
 import io.lograft.broker.kafka.mapping.KafkaRequestPartitionExtractor;
-import io.lograft.broker.kafka.security.AuthorizedOperations;
+import io.lograft.broker.kafka.security.AuthorizedOperationsReporter;
 import io.lograft.broker.kafka.security.KafkaDenialResponseBuilder;
 import io.lograft.broker.kafka.security.KafkaRequestAuthorizer;
 import io.lograft.broker.service.LeaderReadinessGate;
@@ -88,7 +88,7 @@ public final class KafkaRequestDispatcher {
                 new KafkaRequestAuthorizer(call).apply();
             }
             KafkaQuotaCharger.charge(call, cluster);
-            AuthorizedOperations.addIfRequested(call);
+            AuthorizedOperationsReporter.addIfRequested(call);
             handler.handle(call);
         } catch (RequestFailedException refused) {
             call.respond(KafkaDenialResponseBuilder.of(call, call.request(), refused.refusal()));

@@ -1,6 +1,6 @@
 package io.lograft.broker.monitoring;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
  *
  * @param open an entry for each partition of each open transaction
  */
-public record OpenTransactionMetrics(long heldBackRecords, List<ProducerStatus> open) {
+public record OpenTransactionMetrics(long heldBackRecords, List<PartitionProducerStatus> open) {
     private static final long QUERY_TIMEOUT_MS = 1_000;
 
     /** Asks only the partitions that hold records back. If one answers late, its transactions are left out. */
     public static CompletableFuture<OpenTransactionMetrics> of(Collection<ReplicaRuntime> replicas) {
         long records = 0;
-        List<CompletableFuture<List<ProducerStatus>>> responses = new ArrayList<>();
+        List<CompletableFuture<List<PartitionProducerStatus>>> responses = new ArrayList<>();
         for (ReplicaRuntime replica : replicas) {
             ReplicaReadBounds view = replica.view();
             if (view.isLeader() && view.lastStableOffset() < view.highWatermark()) {
@@ -44,8 +44,12 @@ public record OpenTransactionMetrics(long heldBackRecords, List<ProducerStatus> 
 
     /** Returns the metrics in the Prometheus text format. */
     public String metrics(long wallMs) {
-        long oldestMs = open.stream().mapToLong(ProducerStatus::openedMs).reduce(wallMs, Math::min);
-        long count = open.stream().map(ProducerStatus::producerId).distinct().count();
+        long oldestMs =
+                open.stream().mapToLong(PartitionProducerStatus::openedMs).reduce(wallMs, Math::min);
+        long count = open.stream()
+                .map(PartitionProducerStatus::producerId)
+                .distinct()
+                .count();
         return gauge(Metric.OLDEST_TRANSACTION, (wallMs - oldestMs) / 1_000.0)
                 + gauge(Metric.OPEN_TRANSACTIONS, count)
                 + gauge(Metric.HELD_BACK_RECORDS, heldBackRecords);

@@ -6,14 +6,14 @@ import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.access.QuotaUsedUpException;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.api.access.InProcessGrpcInvoker;
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.BrokerResourcePools;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.budget.TenantFairSharePool;
 import io.lograft.broker.http.HttpRouter;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
-import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientSoftware;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
@@ -138,7 +138,7 @@ public final class RestApi implements HttpRouter.Handler {
         try (TenantFairSharePool.Lease memory = budgets.queuedRequests().lease(tenant)) {
             connection.setSoftware(
                     ClientSoftware.ofUserAgent(request.header("User-Agent").orElse("")));
-            ClientMeter meter = connection.of(who.name(), clientId);
+            ClientConnectionUsageMeter meter = connection.of(who.name(), clientId);
             meter.received(request.content().size());
             RestRequestContext call = new RestRequestContext(
                     request,
@@ -149,7 +149,7 @@ public final class RestApi implements HttpRouter.Handler {
                     bytes -> {
                         if (!memory.tryTake(bytes)) {
                             throw busy(
-                                    ResourceLimitKind.QUEUED_REQUESTS,
+                                    BrokerOverloadLimit.QUEUED_REQUESTS,
                                     "too many requests of " + tenant + " wait at this broker");
                         }
                     });
@@ -177,7 +177,7 @@ public final class RestApi implements HttpRouter.Handler {
                     return new WebResponse(response.status(), response.headers(), response.body(), unread::close);
                 }
             }
-            throw busy(ResourceLimitKind.RESPONSE_MEMORY, tenant + " leaves too many responses unread");
+            throw busy(BrokerOverloadLimit.RESPONSE_MEMORY, tenant + " leaves too many responses unread");
         } catch (RuntimeException refused) {
             unread.close();
             throw refused;
@@ -227,7 +227,7 @@ public final class RestApi implements HttpRouter.Handler {
         return writes.response(results, failure);
     }
 
-    private RequestFailedException busy(ResourceLimitKind limit, String why) {
+    private RequestFailedException busy(BrokerOverloadLimit limit, String why) {
         return new RequestFailedException(budgets.refusals().refuse(limit, why));
     }
 

@@ -27,13 +27,14 @@ final class PublishBatchTest {
     private final FakeWriter writer = new FakeWriter();
     private final SimpleApiRequestMemory memory =
             new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here"));
-    private final PublishSession<PublishBatchRequest, PublishBatchResponse> session = new PublishSession<>(
-            PublishMessageAdapter.BATCH,
-            call,
-            name -> writer,
-            PublishBatchTest::refusal,
-            new PublishSession.Limits(4, 1_000),
-            memory);
+    private final SimpleApiPublishSession<PublishBatchRequest, PublishBatchResponse> session =
+            new SimpleApiPublishSession<>(
+                    PublishMessageAdapter.BATCH,
+                    call,
+                    name -> writer,
+                    PublishBatchTest::refusal,
+                    new SimpleApiPublishSession.Limits(4, 1_000),
+                    memory);
     private final Thread thread = Thread.ofVirtual().start(session::run);
 
     @AfterEach
@@ -102,12 +103,12 @@ final class PublishBatchTest {
             // There is room for the batch's bytes, but not for its objects.
             assertThat(others.tryTake(budgets.queuedRequests().shareMax() - 2L * tiny.getSerializedSize()))
                     .isTrue();
-            new PublishSession<>(
+            new SimpleApiPublishSession<>(
                             PublishMessageAdapter.BATCH,
                             refused,
                             name -> writer,
                             PublishBatchTest::refusal,
-                            new PublishSession.Limits(4, 1_000),
+                            new SimpleApiPublishSession.Limits(4, 1_000),
                             own)
                     .onNext(tiny);
         }

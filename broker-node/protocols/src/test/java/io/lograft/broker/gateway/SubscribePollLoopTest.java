@@ -30,7 +30,7 @@ final class SubscribePollLoopTest {
     private static final TopicPartition SECOND = new TopicPartition("t", 1);
 
     private final FakeCall<SubscribeResponse> call = new FakeCall<>();
-    private final SubscribeSession session = new SubscribeSession(
+    private final SimpleApiSubscribeSession session = new SimpleApiSubscribeSession(
             call, new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
     private final FakeReader reader = new FakeReader();
     private final Thread thread =
@@ -318,7 +318,7 @@ final class SubscribePollLoopTest {
     @Test
     void nothingIsReadFromTheStreamWhileTooManyMessagesWait() {
         FakeCall<SubscribeResponse> other = new FakeCall<>();
-        SubscribeSession nobodyDrains = new SubscribeSession(
+        SimpleApiSubscribeSession nobodyDrains = new SimpleApiSubscribeSession(
                 other, new SimpleApiRequestMemory(BrokerResourcePools.ofThisProcess(), Tenant.at("here")));
         nobodyDrains.onNext(SubscribeRequest.newBuilder()
                 .setStart(SubscribeRequest.Start.newBuilder().addTopics("t").setCreditBytes(1))

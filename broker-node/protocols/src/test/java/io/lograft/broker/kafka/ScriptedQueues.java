@@ -4,10 +4,10 @@ import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueueAcquireRequest;
 import io.lograft.broker.queue.QueueAcquireResult;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
@@ -64,7 +64,7 @@ public final class ScriptedQueues implements QueueOperations {
     }
 
     @Override
-    public QueuePolicy policy(String queue) {
+    public QueueDeliverySettings policy(String queue) {
         throw new AssertionError("Kafka's front reads single settings");
     }
 

@@ -10,8 +10,8 @@ import io.lograft.broker.fuzz.FuzzedDirectories;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupKind;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
@@ -134,7 +134,7 @@ public final class ServedBroker implements AutoCloseable {
                 broker.loops(),
                 () -> true,
                 metadata::image,
-                GroupSettings.DEFAULT,
+                GroupCoordinatorSettings.DEFAULT,
                 ServedBroker::group,
                 (reader, topic) -> true,
                 GroupCoordinatorMemoryBudget.unlimited());

@@ -1,6 +1,6 @@
 package io.lograft.broker.remote;
 
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.retention.RetentionPolicy;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
@@ -24,7 +24,7 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
     }
 
     boolean copies() {
-        return log().tier().mode() == TierConfig.Mode.COPY;
+        return log().tier().mode() == TopicTieredStorageConfig.Mode.COPY;
     }
 
     /**
@@ -44,7 +44,7 @@ record RemoteUploadPolicy(RemoteLogEvent.Tick tick, RemoteLogLimits limits) {
     boolean shouldDropManifest() {
         boolean isSpent = !extent().hasRecords() && (!copies() || extent().isBackup() != wantsBackup());
         return (tick.pointer().hasManifest() || extent().endOffset() > 0)
-                && (isSpent || log().tier().mode() == TierConfig.Mode.DISCARD)
+                && (isSpent || log().tier().mode() == TopicTieredStorageConfig.Mode.DISCARD)
                 && log().startOffset() >= Math.min(extent().startOffset(), log().highWatermark());
     }
 

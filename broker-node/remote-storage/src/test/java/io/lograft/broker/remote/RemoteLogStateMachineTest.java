@@ -6,7 +6,7 @@ import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.remote.format.RemoteManifest;
@@ -58,7 +58,7 @@ final class RemoteLogStateMachineTest {
                 compaction.cleanedTo(),
                 0,
                 new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS),
-                TierConfig.of(Map.of("remote.storage.enable", "true")),
+                TopicTieredStorageConfig.of(Map.of("remote.storage.enable", "true")),
                 true,
                 Long.MAX_VALUE);
         List<RemoteLogEffect> effects = new ArrayList<>();
@@ -79,7 +79,7 @@ final class RemoteLogStateMachineTest {
                     0,
                     0,
                     new CleanupConfig(true, false, new RetentionConfig(10, -1), CompactionConfig.DEFAULTS),
-                    TierConfig.of(Map.of("remote.storage.enable", "true")),
+                    TopicTieredStorageConfig.of(Map.of("remote.storage.enable", "true")),
                     true,
                     heldFrom);
             List<RemoteLogEffect> effects = new ArrayList<>();

@@ -18,7 +18,7 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.format.RemoteManifest;
@@ -439,7 +439,7 @@ public final class TieredBroker implements Clock {
                             -1),
                     DesiredReplicaState.Joining.NONE,
                     false,
-                    RemoteLogConfigAndRange.of(TierConfig.of(topic.configs()), pointer()),
+                    RemoteLogConfigAndRange.of(TopicTieredStorageConfig.of(topic.configs()), pointer()),
                     topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });

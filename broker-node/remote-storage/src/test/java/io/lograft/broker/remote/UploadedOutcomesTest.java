@@ -3,7 +3,7 @@ package io.lograft.broker.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.state.AbortedTransaction;
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.remote.format.RemoteObjectIndex;
 import io.lograft.broker.remote.format.RemoteTransactionOutcomeFinder;
 import io.lograft.record.BatchHeader;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Producer 9 has an open transaction since offset 5, and its last marker has the number 3. */
 final class UploadedOutcomesTest {
     private final RemoteTransactionOutcomeFinder outcomes =
-            new RemoteTransactionOutcomeFinder(List.of(new ProducerStatus(9, (short) 2, 0, 0, 3, 5, 0)));
+            new RemoteTransactionOutcomeFinder(List.of(new PartitionProducerStatus(9, (short) 2, 0, 0, 3, 5, 0)));
 
     @Test
     void anEarlierTransactionOfTheProducerSaysNothing() {

@@ -2,7 +2,7 @@ package io.lograft.broker.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -141,7 +141,7 @@ final class UploadedTransactionsTest {
 
     private List<Long> openProducers() {
         return broker.log().openTransactions().stream()
-                .map(ProducerStatus::producerId)
+                .map(PartitionProducerStatus::producerId)
                 .toList();
     }
 

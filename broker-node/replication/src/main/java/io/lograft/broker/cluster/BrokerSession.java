@@ -58,7 +58,7 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
     private final ControllerChannels channels;
     private final ControllerFinder finder;
     private final MetadataImageTracker imageTracker = new MetadataImageTracker();
-    private final ControllerCalls calls;
+    private final BrokerToControllerSender calls;
     private final MetadataBarrierBatcher barrier;
     private final StateMachineDriver<BrokerSessionEvent, BrokerSessionEffect> driver;
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
@@ -85,7 +85,7 @@ public final class BrokerSession implements LogDirectoryControllerLink, AutoClos
         clusterId = config.clusterId();
         channels = new ControllerChannels(dialer);
         finder = new ControllerFinder(loop, channels, config.voters(), this::self);
-        calls = new ControllerCalls(
+        calls = new BrokerToControllerSender(
                 loop,
                 imageTracker,
                 () -> controller == null ? null : channels.to(controller),

@@ -2,7 +2,7 @@ package io.lograft.broker.cluster;
 
 import com.google.protobuf.ByteString;
 import io.lograft.metadata.codec.MetadataRecordCodec;
-import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.codec.UnknownMetadataFormatException;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.proto.v1.SessionResponse;
@@ -84,7 +84,7 @@ final class MetadataImageTracker {
                 records.add(MetadataRecordCodec.fromBytes(record.toByteArray()));
             }
             return Optional.of(List.copyOf(records));
-        } catch (IllegalArgumentException | UnknownMetadataException malformed) {
+        } catch (IllegalArgumentException | UnknownMetadataFormatException malformed) {
             fault = String.valueOf(malformed.getMessage());
             return Optional.empty();
         }

@@ -1,7 +1,7 @@
 package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.validation.ProduceRules;
 
 /**
@@ -11,4 +11,4 @@ import io.lograft.broker.validation.ProduceRules;
  * @param brokerEpoch this process's broker epoch
  * @param produce the validation rules for clients' batches
  */
-public record ReplicaDefaults(long brokerEpoch, LogConfig log, ProduceRules produce, TierConfig tier) {}
+public record ReplicaDefaults(long brokerEpoch, LogConfig log, ProduceRules produce, TopicTieredStorageConfig tier) {}

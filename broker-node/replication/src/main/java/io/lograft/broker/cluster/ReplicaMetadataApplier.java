@@ -148,7 +148,7 @@ public final class ReplicaMetadataApplier implements MetadataImageListener {
             remove(id);
             return;
         }
-        DesiredReplicaState spec = ReplicaSpecFactory.spec(now, topic.get(), partition.get(), self, defaults);
+        DesiredReplicaState spec = DesiredReplicaStateFactory.spec(now, topic.get(), partition.get(), self, defaults);
 
         if (!spec.equals(published.put(id, spec))) {
             host.configure(spec, directory(partition.get()));

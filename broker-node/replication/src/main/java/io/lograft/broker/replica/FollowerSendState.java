@@ -28,7 +28,7 @@ final class FollowerSendState {
         BLOCKED
     }
 
-    private final InFlightBatches inFlight = new InFlightBatches();
+    private final InFlightReplicationBatches inFlight = new InFlightReplicationBatches();
 
     /** Invariant: the shell has at most one message at a time, because only it knows where that message will end. */
     private State state = State.BLOCKED;

@@ -14,7 +14,7 @@ final class FollowerTracker {
     private final ReadOnlyReplicaLog log;
     private PartitionLeaderAndIsr configuration;
     private FollowerProgress[] followers = new FollowerProgress[0];
-    private List<ReadReplica> serving = List.of();
+    private List<ConsumerReadableReplica> serving = List.of();
 
     FollowerTracker(ReadOnlyReplicaLog log) {
         this.log = log;
@@ -76,12 +76,12 @@ final class FollowerTracker {
      * Returns the in-sync followers that serve consumers. An unchanged list is reused, because this is called in every
      * turn.
      */
-    List<ReadReplica> serving() {
+    List<ConsumerReadableReplica> serving() {
         if (!isServingCurrent()) {
-            List<ReadReplica> current = new ArrayList<>();
+            List<ConsumerReadableReplica> current = new ArrayList<>();
             for (int i = 0; i < followers.length; i++) {
                 if (serves(i)) {
-                    current.add(new ReadReplica(followers[i].id(), followers[i].recordedLogStart()));
+                    current.add(new ConsumerReadableReplica(followers[i].id(), followers[i].recordedLogStart()));
                 }
             }
             serving = List.copyOf(current);
@@ -93,7 +93,7 @@ final class FollowerTracker {
         int count = 0;
         for (int i = 0; i < followers.length; i++) {
             if (serves(i)) {
-                ReadReplica known = count < serving.size() ? serving.get(count) : null;
+                ConsumerReadableReplica known = count < serving.size() ? serving.get(count) : null;
                 if (known == null
                         || !known.broker().equals(followers[i].id())
                         || known.logStartOffset() != followers[i].recordedLogStart()) {

@@ -228,7 +228,7 @@ final class LeaderRole {
     }
 
     /** The in-sync followers that serve consumers, in assignment order. */
-    List<ReadReplica> readReplicas() {
+    List<ConsumerReadableReplica> readReplicas() {
         return settings.readsFromFollowers() ? followers.serving() : List.of();
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.replica;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
@@ -140,7 +140,7 @@ final class LeaderTransactions {
     private Optional<ReplicaEffect.CoordinatorRequest> requestFor(Produced event) {
         BatchHeader header = event.header();
         TransactionalBatchInfo.Records records = (TransactionalBatchInfo.Records) event.transaction();
-        ProducerStatus status = log.producer(header.producerId());
+        PartitionProducerStatus status = log.producer(header.producerId());
         Admission admission = admissions.get(header.producerId());
         boolean isAdmitted = admission != null
                 && admission.epoch() == header.producerEpoch()
@@ -163,7 +163,7 @@ final class LeaderTransactions {
                                 status.markerNumber()));
     }
 
-    private ReplicaEffect.RequestOutcome outcomeRequest(ProducerStatus open) {
+    private ReplicaEffect.RequestOutcome outcomeRequest(PartitionProducerStatus open) {
         return new ReplicaEffect.RequestOutcome(
                 leaderEpoch,
                 ++lastRequestId,
@@ -237,7 +237,7 @@ final class LeaderTransactions {
 
     private void marker(Produced event, TransactionDecision decision, long nowMs, List<ReplicaEffect> effects) {
         TransactionalProducerIdAndEpoch producer = decision.producer();
-        ProducerStatus status = log.producer(producer.producerId());
+        PartitionProducerStatus status = log.producer(producer.producerId());
         if (decision.number() <= status.markerNumber()) {
             writes.completeWhenLogCommitted(event, effects);
         } else if (status.isOpen() && status.epoch() != producer.epoch()) {
@@ -318,8 +318,8 @@ final class LeaderTransactions {
     }
 
     private void review(long nowMs, List<ReplicaEffect> effects) {
-        List<ProducerStatus> open = log.openTransactions();
-        for (ProducerStatus status : open) {
+        List<PartitionProducerStatus> open = log.openTransactions();
+        for (PartitionProducerStatus status : open) {
             if (status.openOffset() < reviewedBelow) {
                 effects.add(outcomeRequest(status));
             }

@@ -477,7 +477,7 @@ public final class PartitionReplica {
     }
 
     /** The followers that this leader may send consumers to; empty unless it leads. */
-    public List<ReadReplica> readReplicas() {
+    public List<ConsumerReadableReplica> readReplicas() {
         return leader == null ? List.of() : leader.readReplicas();
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.replica;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.model.EpochStart;
@@ -76,12 +76,12 @@ public interface ReadOnlyReplicaLog {
     }
 
     /** Returns a producer's epoch, last marker and open transaction at the log end. */
-    default ProducerStatus producer(long producerId) {
-        return ProducerStatus.unknown(producerId);
+    default PartitionProducerStatus producer(long producerId) {
+        return PartitionProducerStatus.unknown(producerId);
     }
 
     /** The producers with an open transaction at the log end, the oldest transaction first. */
-    default List<ProducerStatus> openTransactions() {
+    default List<PartitionProducerStatus> openTransactions() {
         return List.of();
     }
 

@@ -139,7 +139,7 @@ public record EffectiveSettingResolver(BrokerId self, Map<String, SettingValue> 
                 settings.put(layered.name(), new SettingValue(holding.plain(), holding.origin()));
             }
         }
-        MirrorLinkSettings.of(image, topic.id())
+        MirrorStateAsTopicSettings.of(image, topic.id())
                 .forEach((key, value) -> settings.put(key, new SettingValue(value, "mirror")));
         return settings;
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.service;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
@@ -34,7 +34,7 @@ public final class LocalReplicaDescriber {
     /** The end offset and size of a partition's data in remote storage, and the start offset of its local log. */
     public record Uploaded(long localStartOffset, long endOffset, long sizeBytes) {}
 
-    /** Where a producer stands in a replica; see {@link ProducerStatus} for the fields. */
+    /** Where a producer stands in a replica; see {@link PartitionProducerStatus} for the fields. */
     public record KnownProducer(
             long id, short epoch, int lastSequence, long timestampMs, int markerNumber, long openOffset) {}
 
@@ -112,7 +112,7 @@ public final class LocalReplicaDescriber {
         return known;
     }
 
-    private static KnownProducers listed(List<ProducerStatus> statuses) {
+    private static KnownProducers listed(List<PartitionProducerStatus> statuses) {
         return new KnownProducers(
                 ErrorCode.NONE,
                 statuses.stream()

@@ -12,7 +12,7 @@ import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.replica.runtime.ProduceBatchRequest;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
-import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.broker.validation.ProducedBatchValidator;
 import io.lograft.broker.validation.ProducerRetryDetector;
 import io.lograft.broker.validation.SchemaViolations;
@@ -123,7 +123,7 @@ public final class ProduceBatchDispatcher {
     private final LocalReplicaRegistry partitions;
     private final PartitionLeaderLookup leaderLookup;
     private final EventLoop codec;
-    private final BufferedMessageSender responses;
+    private final FlushableMessageStream responses;
     private final ProducerRetryDetector retryDetector = new ProducerRetryDetector();
 
     private final Supplier<ProduceSchemaValidation> schemas;
@@ -144,7 +144,7 @@ public final class ProduceBatchDispatcher {
      * @param number the client's number, which selects its codec loop
      * @param responses flushed after replies, except those given within {@link #accept}
      */
-    public ProduceBatchDispatcher(Environment environment, int number, BufferedMessageSender responses) {
+    public ProduceBatchDispatcher(Environment environment, int number, FlushableMessageStream responses) {
         this.partitions = environment.partitions();
         this.leaderLookup = environment.leaderLookup();
         this.codec = environment.codecs().loopFor(number);

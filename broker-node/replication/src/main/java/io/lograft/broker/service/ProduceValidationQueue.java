@@ -1,7 +1,7 @@
 package io.lograft.broker.service;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.broker.replica.transport.FlushableMessageStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ final class ProduceValidationQueue {
 
     private final EventLoop loop;
     private final Supplier<CompletableFuture<Void>> catchUp;
-    private final BufferedMessageSender responses;
+    private final FlushableMessageStream responses;
 
     /**
      * Non-empty only while the registry is being read. The fronts bound it by limiting a client's batches in flight.
@@ -41,7 +41,8 @@ final class ProduceValidationQueue {
 
     private final AtomicInteger unfinishedCount = new AtomicInteger();
 
-    ProduceValidationQueue(EventLoop loop, Supplier<CompletableFuture<Void>> catchUp, BufferedMessageSender responses) {
+    ProduceValidationQueue(
+            EventLoop loop, Supplier<CompletableFuture<Void>> catchUp, FlushableMessageStream responses) {
         this.loop = loop;
         this.catchUp = catchUp;
         this.responses = responses;

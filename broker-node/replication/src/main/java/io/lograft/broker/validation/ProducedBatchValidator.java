@@ -1,6 +1,6 @@
 package io.lograft.broker.validation;
 
-import io.lograft.broker.log.config.BatchRewriteLimit;
+import io.lograft.broker.log.config.BatchRewriteSizeLimit;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchFault;
@@ -69,7 +69,7 @@ public final class ProducedBatchValidator {
 
     private int plainBytesMax(BatchHeader header) {
         boolean isRewritten = rules.areKeysNeeded() || changesCodec(header);
-        return isRewritten ? BatchRewriteLimit.DECOMPRESSED_BYTES_MAX : PLAIN_BYTES_MAX;
+        return isRewritten ? BatchRewriteSizeLimit.DECOMPRESSED_BYTES_MAX : PLAIN_BYTES_MAX;
     }
 
     /** Checks the records of a batch in which {@link #checkFrame} found nothing, and gives it the topic's codec. */

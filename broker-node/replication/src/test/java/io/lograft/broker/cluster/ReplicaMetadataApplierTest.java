@@ -3,7 +3,7 @@ package io.lograft.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
@@ -36,7 +36,7 @@ class ReplicaMetadataApplierTest {
     private final ReplicaMetadataApplier feed = new ReplicaMetadataApplier(
             SELF,
             new Keeper(),
-            new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TierConfig.DEFAULTS));
+            new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS));
     private ClusterImage image = ClusterImage.empty();
 
     private final class Keeper implements ReplicaAssignmentListener {

@@ -6,9 +6,9 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.controller.BrokerLivenessSettings;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.controller.ControllerSettings;
-import io.lograft.broker.controller.LivenessSettings;
 import io.lograft.broker.controller.LocalBrokerInfo;
 import io.lograft.broker.controller.PreferredLeaderSettings;
 import io.lograft.broker.statemachine.StateMachineInterceptor;
@@ -233,7 +233,7 @@ final class TestCluster implements AutoCloseable {
             QuorumConfig quorum =
                     new QuorumConfig(self, voters, dir(id), "127.0.0.1", timings, QuorumConfig.Limits.STANDARD);
             ControllerSettings settings = ControllerSettings.of(
-                    LivenessSettings.of(sessionTimeoutMs, 300), new PreferredLeaderSettings(true, 5_000, 0));
+                    BrokerLivenessSettings.of(sessionTimeoutMs, 300), new PreferredLeaderSettings(true, 5_000, 0));
             node = new ControllerNode(quorum, settings, transport, peers, new Facts(), fatal::add);
             NettyServerBuilder builder = transport.server(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port == 0 ? self.grpcPort() : port));

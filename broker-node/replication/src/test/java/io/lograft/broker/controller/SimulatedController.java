@@ -3,7 +3,7 @@ package io.lograft.broker.controller;
 import io.grpc.BindableService;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.health.HealthSettings;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataCommitListener;
@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /** Opens this package to the simulator: a broker's controller and its service, over another quorum than Raft's. */
 public final class SimulatedController implements ControllerServiceApi.NodeInfo, LocalBrokerInfo {
-    private static final ControllerSettings SETTINGS =
-            ControllerSettings.of(LivenessSettings.of(3_000, 300), new PreferredLeaderSettings(true, 2_000, 1_500));
+    private static final ControllerSettings SETTINGS = ControllerSettings.of(
+            BrokerLivenessSettings.of(3_000, 300), new PreferredLeaderSettings(true, 2_000, 1_500));
 
     private final Optional<MetadataQuorumAccess> quorum;
     private final BrokerSession session;
@@ -41,7 +41,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeInfo,
         this.quorum = quorum;
         this.session = session;
         BrokerId self = session.registration().id();
-        BrokerProbe probe = new BrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
+        ControllerToBrokerProbe probe = new ControllerToBrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
         MetadataQuorumClient commands = command -> quorum.orElseThrow().submit(command);
         runtime = new ControllerRuntime(
                 self, loop, SETTINGS, probe, new UnreadHeartbeatBarrier(loop, afterArrived), commands);
@@ -50,7 +50,8 @@ public final class SimulatedController implements ControllerServiceApi.NodeInfo,
                 self, loop, runtime, new BrokerSessionRegistrar(runtime, loop, probe, commands), this);
     }
 
-    public void judgeHealth(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
+    public void judgeHealth(
+            Supplier<BrokerVitals> ownVitals, Function<ClusterImage, SickBrokerDetectionSettings> settings) {
         runtime.health().start(ownVitals, settings);
     }
 

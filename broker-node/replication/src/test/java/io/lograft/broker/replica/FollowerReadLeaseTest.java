@@ -108,11 +108,11 @@ class FollowerReadLeaseTest {
     void theLeaderNamesOnlyConnectedFollowersInTheIsrThatServe() {
         // A follower of version 0.2.0 acknowledges like broker 3.
         lead(FollowerReadState.WELCOME, FollowerReadState.REFUSED);
-        assertThat(f.replica.readReplicas()).containsExactly(new ReadReplica(broker(2), 0));
+        assertThat(f.replica.readReplicas()).containsExactly(new ConsumerReadableReplica(broker(2), 0));
 
         ack(3, 0, FollowerReadState.WELCOME);
         f.metadata(f.configuration(1, 1, 2, 1, 3));
-        assertThat(f.replica.readReplicas()).containsExactly(new ReadReplica(broker(3), 0));
+        assertThat(f.replica.readReplicas()).containsExactly(new ConsumerReadableReplica(broker(3), 0));
 
         f.turn(new ReplicaEvent.FollowerStreamClosed(broker(3), 30));
         assertThat(f.replica.readReplicas()).isEmpty();

@@ -2,8 +2,8 @@ package io.lograft.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionProtocolVersion;
@@ -219,12 +219,12 @@ final class TransactionalLeader {
         }
 
         @Override
-        public ProducerStatus producer(long producerId) {
+        public PartitionProducerStatus producer(long producerId) {
             return producers.status(producerId);
         }
 
         @Override
-        public List<ProducerStatus> openTransactions() {
+        public List<PartitionProducerStatus> openTransactions() {
             return producers.openTransactions();
         }
 

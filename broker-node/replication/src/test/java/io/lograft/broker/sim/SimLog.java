@@ -1,7 +1,7 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.replica.ReadOnlyReplicaLog;
 import io.lograft.model.EpochStart;
@@ -32,7 +32,7 @@ public final class SimLog implements ReadOnlyReplicaLog {
     private long compactedBelow;
     private long tombstonesGoneBelow;
     private long markersGoneBelow;
-    private List<ProducerStatus> openTransactions = List.of();
+    private List<PartitionProducerStatus> openTransactions = List.of();
     private boolean hasLostProducers;
 
     public SimLog(FlushMode flushMode) {
@@ -122,13 +122,13 @@ public final class SimLog implements ReadOnlyReplicaLog {
     }
 
     @Override
-    public List<ProducerStatus> openTransactions() {
+    public List<PartitionProducerStatus> openTransactions() {
         return openTransactions;
     }
 
     /** As if the batch at this offset had begun a transaction. */
     public void openTransactionAt(long offset) {
-        openTransactions = List.of(new ProducerStatus(1, (short) 0, 0, 0, -1, offset, 0));
+        openTransactions = List.of(new PartitionProducerStatus(1, (short) 0, 0, 0, -1, offset, 0));
     }
 
     @Override

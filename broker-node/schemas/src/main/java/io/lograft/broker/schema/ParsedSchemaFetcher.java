@@ -20,7 +20,7 @@ public final class ParsedSchemaFetcher {
     }
 
     public static ParsedSchemaFetcher builtIn(SchemaAdmin schemas) {
-        return new ParsedSchemaFetcher(new BuiltInSchemaLookup(schemas));
+        return new ParsedSchemaFetcher(new BuiltInRegistrySchemaLookup(schemas));
     }
 
     public static ParsedSchemaFetcher of(ExternalSchemaRegistry other) {

@@ -27,7 +27,7 @@ public final class SchemaRecordDecoder {
     private static final int JSON_CHARS_FREE = 1 << 20;
     private static final int GROWTH_OF_LARGEST = 4;
 
-    private final SchemaCache schemas;
+    private final RecordDecoderSchemaCache schemas;
     private final int payloadBytesMax;
 
     /**
@@ -41,13 +41,13 @@ public final class SchemaRecordDecoder {
     }
 
     private SchemaRecordDecoder(SchemaLookup lookup, int payloadBytesMax, LongSupplier clockNs) {
-        this.schemas = new SchemaCache(lookup, clockNs);
+        this.schemas = new RecordDecoderSchemaCache(lookup, clockNs);
         this.payloadBytesMax = payloadBytesMax;
     }
 
     /** A decoder that asks the cluster's own registry. */
     public static SchemaRecordDecoder builtIn(SchemaAdmin schemas, int payloadBytesMax) {
-        return new SchemaRecordDecoder(new BuiltInSchemaLookup(schemas), payloadBytesMax, System::nanoTime);
+        return new SchemaRecordDecoder(new BuiltInRegistrySchemaLookup(schemas), payloadBytesMax, System::nanoTime);
     }
 
     public DecodedKeyOrValue key(ConsumerRecord record) {

@@ -31,7 +31,7 @@ public final class SchemaRecordEncoder {
             throws IOException {
         return new SchemaRecordEncoder(
                 version.id(),
-                new SchemaLoader(new BuiltInSchemaLookup(schemas), System::nanoTime).forEncoding(version),
+                new SchemaLoader(new BuiltInRegistrySchemaLookup(schemas), System::nanoTime).forEncoding(version),
                 typeName);
     }
 

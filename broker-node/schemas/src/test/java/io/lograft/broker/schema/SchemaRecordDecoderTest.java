@@ -179,7 +179,7 @@ final class SchemaRecordDecoderTest {
         for (int id = 100; id < 1000; id++) {
             decoder.decode("orders", KeyOrValue.KEY, ByteBuffer.allocate(8).putInt(1, id), List.of());
         }
-        assertThat(requests).hasSize(2 * SchemaCache.FAILURES_MAX);
+        assertThat(requests).hasSize(2 * RecordDecoderSchemaCache.FAILURES_MAX);
         assertThat(decodeRecorded("json")).isInstanceOf(DecodedKeyOrValue.Decoded.class);
     }
 
@@ -187,7 +187,7 @@ final class SchemaRecordDecoderTest {
     void findsASchemaThatWasRegisteredLater() {
         assertThat(reason(decode("000000000902"))).isEqualTo("the registry has no schema 9");
         register(9, "AVRO", "\"int\"");
-        nowNs += SchemaCache.FAILURE_TTL.toNanos();
+        nowNs += RecordDecoderSchemaCache.FAILURE_TTL.toNanos();
         assertThat(json(decode("000000000902"))).isEqualTo("1");
     }
 
@@ -200,13 +200,13 @@ final class SchemaRecordDecoderTest {
         assertThat(decodeRecorded("json")).isInstanceOf(DecodedKeyOrValue.Decoded.class);
         assertThat(requests).hasSize(2);
         isDown = false;
-        nowNs += SchemaCache.FAILURE_TTL.toNanos();
+        nowNs += RecordDecoderSchemaCache.FAILURE_TTL.toNanos();
         assertThat(decodeRecorded("avro")).isInstanceOf(DecodedKeyOrValue.Decoded.class);
     }
 
     @Test
     void forgetsTheSchemaThatWasUsedLongestAgo() {
-        for (int id = 1; id <= SchemaCache.SCHEMAS_MAX + 1; id++) {
+        for (int id = 1; id <= RecordDecoderSchemaCache.SCHEMAS_MAX + 1; id++) {
             register(id, "JSON", "{}");
             decode("00%08x31".formatted(id));
         }

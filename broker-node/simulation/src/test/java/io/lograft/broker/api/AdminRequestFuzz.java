@@ -5,7 +5,7 @@ import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
 import io.lograft.broker.api.leadership.BrokerFencingHistory;
 import io.lograft.broker.api.leadership.LeadershipAdminOperations;
 import io.lograft.broker.api.leadership.ReassignmentAdminOperations;
-import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.quorum.QuorumAdminGrpcHandler;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -45,7 +45,7 @@ public final class AdminRequestFuzz {
                 cluster,
                 cluster,
                 new TopicAdminService(cluster, new TopicDefaults(4, 3, 2, FlushMode.OS), cluster::image),
-                new QuorumAdmin(
+                new QuorumAdminGrpcHandler(
                         new QuorumDescriber(
                                 new Facts(cluster),
                                 leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),

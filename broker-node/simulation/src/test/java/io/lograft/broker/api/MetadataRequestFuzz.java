@@ -1,7 +1,7 @@
 package io.lograft.broker.api;
 
 import io.lograft.broker.api.metadata.MetadataServiceApi;
-import io.lograft.broker.api.metadata.MetadataWatches;
+import io.lograft.broker.api.metadata.MetadataWatchRegistry;
 import io.lograft.broker.api.metadata.ReplicaLogStateCollector;
 import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.fuzz.FuzzChecks;
@@ -40,7 +40,7 @@ public final class MetadataRequestFuzz {
                         broker.loop()));
         return new MetadataServiceApi(
                 cluster,
-                new MetadataWatches(cluster, broker.loop()),
+                new MetadataWatchRegistry(cluster, broker.loop()),
                 offsets,
                 new ReplicaLogStateCollector(cluster.self(), offsets, other -> Optional.empty()));
     }

@@ -37,11 +37,13 @@ public final class ControllerRequestFuzz {
     }
 
     private static ControllerServiceApi service(EventLoop loop, FuzzedMetadata metadata) {
-        BrokerProbe probe = new BrokerProbe(loop, new PeerChannels(null, broker -> Optional.empty()), 100);
+        ControllerToBrokerProbe probe =
+                new ControllerToBrokerProbe(loop, new PeerChannels(null, broker -> Optional.empty()), 100);
         ControllerRuntime runtime = new ControllerRuntime(
                 FuzzedMetadata.SELF,
                 loop,
-                ControllerSettings.of(LivenessSettings.of(9_000, 500), new PreferredLeaderSettings(true, 5_000, 0)),
+                ControllerSettings.of(
+                        BrokerLivenessSettings.of(9_000, 500), new PreferredLeaderSettings(true, 5_000, 0)),
                 probe,
                 new UnreadHeartbeatBarrier(loop, Runnable::run),
                 metadata::submit);

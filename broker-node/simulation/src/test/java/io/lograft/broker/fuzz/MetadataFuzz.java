@@ -2,7 +2,7 @@ package io.lograft.broker.fuzz;
 
 import io.lograft.metadata.codec.MetadataCommandCodec;
 import io.lograft.metadata.codec.MetadataRecordCodec;
-import io.lograft.metadata.codec.UnknownMetadataException;
+import io.lograft.metadata.codec.UnknownMetadataFormatException;
 
 /** Commands and records of the metadata log: an even first byte is followed by a command, an odd one by a record. */
 public final class MetadataFuzz {
@@ -20,7 +20,7 @@ public final class MetadataFuzz {
                 } else {
                     MetadataRecordCodec.toBytes(MetadataRecordCodec.fromBytes(bytes));
                 }
-            } catch (UnknownMetadataException refused) {
+            } catch (UnknownMetadataFormatException refused) {
                 return;
             }
         });

@@ -33,7 +33,7 @@ public final class LogServiceFuzz {
     private static final int EXPANDED_BYTES_MAX = 1 << 20;
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private static final SdkSimpleApiBackend SDK = connected();
+    private static final EmbeddedSdkSimpleApiBackend SDK = connected();
 
     private LogServiceFuzz() {}
 
@@ -56,9 +56,9 @@ public final class LogServiceFuzz {
     }
 
     /** Nothing listens on this port. Made before the first input, whose time it would take; closed with the process. */
-    private static SdkSimpleApiBackend connected() {
-        SdkSimpleApiBackend sdk =
-                new SdkSimpleApiBackend(new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""));
+    private static EmbeddedSdkSimpleApiBackend connected() {
+        EmbeddedSdkSimpleApiBackend sdk =
+                new EmbeddedSdkSimpleApiBackend(new EmbeddedClientFactory(() -> "127.0.0.1:1", Credentials.none(), ""));
         sdk.writer("", Optional.empty()).close();
         sdk.reader(
                         SubscribeRequest.Start.getDefaultInstance(),
@@ -105,7 +105,7 @@ public final class LogServiceFuzz {
                 EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
             SDK.reader(start, client, memory).close();
             if (!start.getTopicPattern().isEmpty()) {
-                SdkSubscribeStreamReader.checkPattern(start);
+                EmbeddedSdkSubscribeReader.checkPattern(start);
             }
             return new Reader(new FakeReader().madeFor(start));
         }

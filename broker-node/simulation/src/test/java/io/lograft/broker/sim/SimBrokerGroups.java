@@ -2,11 +2,11 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.concurrent.ClusterAgreedClock;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.runtime.SimulatedShard;
 import io.lograft.broker.group.sim.SimCoordination;
@@ -36,8 +36,8 @@ import java.util.function.Consumer;
  */
 final class SimBrokerGroups implements SimCoordination {
     /** Offsets stay for as long as a run can last, whatever the clocks on the wall do. */
-    private static final GroupSettings SETTINGS =
-            new GroupSettings(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, Long.MAX_VALUE / 4);
+    private static final GroupCoordinatorSettings SETTINGS =
+            new GroupCoordinatorSettings(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, Long.MAX_VALUE / 4);
 
     private final SimCluster cluster;
     private final SimWorld world;

@@ -2,9 +2,9 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.app.member.MetadataImageLookup;
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.participant.TransactionProtocolVersion;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -205,7 +205,7 @@ public final class SimFront {
 
         @Override
         public LogReadResult read(
-                ReplicaRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
+                ReplicaRuntime partition, long offset, LogReadSizeLimit size, long limit, SegmentReadCache.Loan memory)
                 throws IOException {
             boolean isUnlimited = mutation == Mutation.READS_ABOVE_THE_LIMIT
                     || (mutation == Mutation.FOLLOWER_SERVES_ITS_WHOLE_LOG
@@ -215,7 +215,7 @@ public final class SimFront {
 
         @Override
         public ReadCommittedResult readCommitted(
-                ReplicaRuntime partition, long offset, ReadLimit size, long limit, ReadCache.Loan memory)
+                ReplicaRuntime partition, long offset, LogReadSizeLimit size, long limit, SegmentReadCache.Loan memory)
                 throws IOException {
             long end = mutation == Mutation.READS_ABOVE_THE_STABLE_OFFSET
                             || (mutation == Mutation.FOLLOWER_IGNORES_THE_STABLE_OFFSET

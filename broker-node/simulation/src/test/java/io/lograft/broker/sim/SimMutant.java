@@ -2,7 +2,7 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.retention.RetentionPolicy;
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
@@ -103,12 +103,12 @@ final class SimMutant {
         }
 
         @Override
-        public ProducerStatus producer(long producerId) {
+        public PartitionProducerStatus producer(long producerId) {
             return TransactionMistakes.seen(mutation, log.producer(producerId));
         }
 
         @Override
-        public List<ProducerStatus> openTransactions() {
+        public List<PartitionProducerStatus> openTransactions() {
             return log.openTransactions();
         }
 

@@ -2,7 +2,6 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
@@ -11,6 +10,7 @@ import io.lograft.client.core.produce.PartitionSenderEffect;
 import io.lograft.client.core.produce.PartitionSenderEvent;
 import io.lograft.client.core.produce.ProducedRecordCallback;
 import io.lograft.client.core.produce.ProducerBatch;
+import io.lograft.client.core.produce.ProducerBatchAck;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -237,7 +237,7 @@ final class SimNamedProducer {
                 case ProduceOutcome.Acknowledged done ->
                     on(new PartitionSenderEvent.Acknowledged(
                             batch,
-                            new BatchAck(
+                            new ProducerBatchAck(
                                     NAME,
                                     done.baseOffset(),
                                     done.leaderEpoch(),
@@ -267,7 +267,7 @@ final class SimNamedProducer {
         }
 
         @Override
-        public void acknowledged(BatchAck ack, int index) {
+        public void acknowledged(ProducerBatchAck ack, int index) {
             of.waiting--;
             if (!isGone) {
                 cluster.checker().written(partition, producerId, sequence());

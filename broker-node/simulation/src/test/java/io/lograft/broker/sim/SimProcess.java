@@ -9,13 +9,13 @@ import io.lograft.broker.cluster.BrokerSessionConfig;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.controller.SimulatedController;
-import io.lograft.broker.health.HealthSettings;
+import io.lograft.broker.health.SickBrokerDetectionSettings;
 import io.lograft.broker.host.LockedLogDirectories;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.LogTailCacheBudget;
 import io.lograft.broker.log.config.LogTailCacheConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.io.DiskOperationTimer;
 import io.lograft.broker.log.journal.WriteAheadJournal;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -59,7 +59,7 @@ public final class SimProcess implements SimThreads.Processor {
     private static final long JOURNAL_AGE_MS = 2_000;
 
     /** The defaults, but for a probation that fits into a run. */
-    private static final HealthSettings HEALTH = new HealthSettings(true, 3_000, 100, 4_000);
+    private static final SickBrokerDetectionSettings HEALTH = new SickBrokerDetectionSettings(true, 3_000, 100, 4_000);
 
     private final SimCluster cluster;
     private final SimWorld world;
@@ -153,7 +153,7 @@ public final class SimProcess implements SimThreads.Processor {
                 BrokerSessionConfig.Limits.STANDARD);
         return new BrokerReplicationStack.Settings(
                 session,
-                new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20), TierConfig.DEFAULTS),
+                new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20), TopicTieredStorageConfig.DEFAULTS),
                 cluster.readsFromFollowers()
                         ? ReplicaSettings.DEFAULT.withReadsFromFollowers()
                         : ReplicaSettings.DEFAULT,

@@ -26,7 +26,7 @@ public record ImportedReplicaSummary(
         long endOffset,
         long recordCount,
         ImportedTransactionTracker transactions,
-        DamagedLogException damage) {
+        DamagedImportSegmentException damage) {
     private static final int WINDOW_BYTES = 4 << 10;
 
     /**
@@ -36,11 +36,11 @@ public record ImportedReplicaSummary(
      */
     public static ImportedReplicaSummary of(KafkaReplicaFiles copy, Set<Long> committing) throws IOException {
         Scan scan = new Scan(copy.logStart());
-        DamagedLogException damage = null;
+        DamagedImportSegmentException damage = null;
         for (Path segment : copy.segments()) {
             try {
                 scan.segment(segment, copy.overlays().get(segment));
-            } catch (DamagedLogException e) {
+            } catch (DamagedImportSegmentException e) {
                 damage = damage == null ? e : damage;
             }
         }

@@ -12,8 +12,8 @@ final class KafkaInternalTopicReader {
     private KafkaInternalTopicReader() {}
 
     /**
-     * Passes all committed records of a replica to the reader. At damage, it throws {@link DamagedLogException} after
-     * the preceding records.
+     * Passes all committed records of a replica to the reader. At damage, it throws
+     * {@link DamagedImportSegmentException} after the preceding records.
      */
     static void of(KafkaReplicaFiles copy, Set<Long> committing, Consumer<DecodedRecord> reader) throws IOException {
         ImportedTransactionTracker outcomes =

@@ -32,13 +32,13 @@ public final class KafkaLogDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lock;
     private final String clusterId;
-    private final ImportJournalReader journals;
+    private final ImportedWriteAheadJournalReader journals;
     private final List<KafkaReplicaFiles> copies = new ArrayList<>();
 
     private KafkaLogDirectory(Path path, FileChannel lock) throws IOException {
         this.path = path;
         this.lock = lock;
-        this.journals = new ImportJournalReader(path);
+        this.journals = new ImportedWriteAheadJournalReader(path);
         this.clusterId = properties(path.resolve("meta.properties")).getProperty("cluster.id", "");
     }
 

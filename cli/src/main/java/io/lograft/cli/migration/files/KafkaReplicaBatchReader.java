@@ -30,7 +30,7 @@ public final class KafkaReplicaBatchReader implements AutoCloseable {
     /** True where {@link #frames} is at one that has not been used yet. */
     private boolean isAtFrame;
     /** The damage that follows the converted batches; null for none. */
-    private DamagedLogException fault;
+    private DamagedImportSegmentException fault;
 
     private KafkaReplicaBatchReader(
             List<Path> segments, Map<Path, JournalSegmentOverlay> overlays, long fromOffset, boolean isSnapshot) {
@@ -56,7 +56,9 @@ public final class KafkaReplicaBatchReader implements AutoCloseable {
         return new KafkaReplicaBatchReader(List.of(file), Map.of(file, JournalSegmentOverlay.NONE), 0, true);
     }
 
-    /** The next batch, null at the end. Throws {@link DamagedLogException} where the next one cannot be read. */
+    /**
+     * The next batch, null at the end. Throws {@link DamagedImportSegmentException} where the next one cannot be read.
+     */
     public RecordBatch next() throws IOException {
         while (converted.isEmpty()) {
             if (fault != null) {
@@ -109,7 +111,7 @@ public final class KafkaReplicaBatchReader implements AutoCloseable {
             messages.write(frames.bytes().array());
             try {
                 isAtFrame = frames.advance();
-            } catch (DamagedLogException e) {
+            } catch (DamagedImportSegmentException e) {
                 isAtFrame = false;
                 fault = e;
             }

@@ -105,8 +105,8 @@ final class KafkaSegmentScanner implements AutoCloseable {
         return walker.copy();
     }
 
-    DamagedLogException damaged(String what) {
-        return new DamagedLogException(file, walker.position(), damageOffset, what);
+    DamagedImportSegmentException damaged(String what) {
+        return new DamagedImportSegmentException(file, walker.position(), damageOffset, what);
     }
 
     private int read(ByteBuffer target, long position) throws IOException {

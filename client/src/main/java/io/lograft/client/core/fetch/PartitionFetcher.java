@@ -38,7 +38,7 @@ public final class PartitionFetcher {
 
     private final LogStartOrEnd outOfRange;
     private final RackFollowerSelector follower = new RackFollowerSelector();
-    private final FetchFailureTracker readFailures = new FetchFailureTracker();
+    private final ConsumerFetchFailureTracker readFailures = new ConsumerFetchFailureTracker();
     private State state = State.IDLE;
     private int leader = NO_LEADER;
     private int leaderEpoch = -1;
@@ -244,7 +244,7 @@ public final class PartitionFetcher {
     /** If the next attempt works and no records come, only the time shows that the failure is over. */
     private void wakeWhenFailureExpires(long nowMs, List<PartitionFetcherEffect> effects) {
         if (readFailure(nowMs) != null) {
-            effects.add(new PartitionFetcherEffect.WakeAt(nowMs + FetchFailureTracker.RECOVERED_MS));
+            effects.add(new PartitionFetcherEffect.WakeAt(nowMs + ConsumerFetchFailureTracker.RECOVERED_MS));
         }
     }
 

@@ -222,7 +222,8 @@ public final class PartitionSender {
         batch.lastRefusal = event.failure();
         markEarlierUncertain(batch);
         if (code == ErrorCode.DUPLICATE_SEQUENCE) {
-            onAcknowledged(new PartitionSenderEvent.Acknowledged(batch, BatchAck.withoutOffset(partition)), effects);
+            onAcknowledged(
+                    new PartitionSenderEvent.Acknowledged(batch, ProducerBatchAck.withoutOffset(partition)), effects);
         } else if (batch.recordCount() > 1 && (isFixedBySplitting(batch, code) || hasValidRecords(event))) {
             markAllForResend(false);
             replaceByHalves(batch);
@@ -491,7 +492,7 @@ public final class PartitionSender {
         batch.correlationId = correlationCount++;
         effects.add(new PartitionSenderEffect.Send(batch, leader, leaderEpoch));
         if (!config.expectsAcks()) {
-            effects.add(new PartitionSenderEffect.Acknowledge(batch, BatchAck.withoutOffset(partition)));
+            effects.add(new PartitionSenderEffect.Acknowledge(batch, ProducerBatchAck.withoutOffset(partition)));
         }
     }
 

@@ -9,7 +9,7 @@ public sealed interface PartitionSenderEffect {
     record Send(ProducerBatch batch, int broker, int leaderEpoch) implements PartitionSenderEffect {}
 
     /** Acknowledge the batch's records, and free its memory. */
-    record Acknowledge(ProducerBatch batch, BatchAck ack) implements PartitionSenderEffect {}
+    record Acknowledge(ProducerBatch batch, ProducerBatchAck ack) implements PartitionSenderEffect {}
 
     /** Fail the batch's records, and free its memory. */
     record Fail(ProducerBatch batch, Failure failure) implements PartitionSenderEffect {}

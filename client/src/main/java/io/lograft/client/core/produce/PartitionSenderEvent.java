@@ -27,7 +27,7 @@ public sealed interface PartitionSenderEvent {
     record TopicGone(Failure failure) implements PartitionSenderEvent {}
 
     /** The leader acknowledged a batch. */
-    record Acknowledged(ProducerBatch batch, BatchAck ack) implements PartitionSenderEvent {}
+    record Acknowledged(ProducerBatch batch, ProducerBatchAck ack) implements PartitionSenderEvent {}
 
     /**
      * A broker refused the copy of a batch that was sent under this correlation id.

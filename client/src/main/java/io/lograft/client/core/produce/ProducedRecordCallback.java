@@ -33,7 +33,7 @@ public interface ProducedRecordCallback {
     }
 
     /** The record was acknowledged; {@code index} is its place within the batch. */
-    void acknowledged(BatchAck ack, int index);
+    void acknowledged(ProducerBatchAck ack, int index);
 
     /** Reports that the record failed. It may still have been written if the outcome is unknown. */
     void failed(Failure failure);

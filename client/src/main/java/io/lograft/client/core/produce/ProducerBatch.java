@@ -191,7 +191,7 @@ public final class ProducerBatch {
     }
 
     /** Completes all records as acknowledged, unless the batch is already done. */
-    public void acknowledge(BatchAck ack) {
+    public void acknowledge(ProducerBatchAck ack) {
         if (!isDone) {
             isDone = true;
             for (int i = 0; i < recordCount; i++) {

@@ -1,7 +1,7 @@
 package io.lograft.client.transport.group;
 
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.CallRetryLoop;
+import io.lograft.client.core.ClientCallRetryLoop;
 import io.lograft.client.core.ClientCallRouter;
 import io.lograft.client.core.ClientRetryPolicy;
 import io.lograft.client.transport.ClientRpcSender;
@@ -155,7 +155,7 @@ public final class CoordinatorClient {
         }
 
         @Override
-        public void attempt(CallRetryLoop<R> retries) {
+        public void attempt(ClientCallRetryLoop<R> retries) {
             lookUp.accept(
                     found -> {
                         if (found.failure() == null) {
@@ -167,7 +167,7 @@ public final class CoordinatorClient {
                     retries.leftMs());
         }
 
-        private void askAt(int broker, CallRetryLoop<R> retries) {
+        private void askAt(int broker, ClientCallRetryLoop<R> retries) {
             ClientRpcSender.unary(
                     session.connections().channelTo(broker),
                     rpc.method(),

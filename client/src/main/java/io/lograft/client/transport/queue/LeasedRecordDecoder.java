@@ -29,12 +29,12 @@ final class LeasedRecordDecoder {
     private final TopicPartition partition;
     private final PartitionId id;
     private final QueueLeaseTerms terms;
-    private final QueueWorkerSettings.Memory memory;
+    private final ClientQueueWorkerSettings.Memory memory;
     private int spanIndex;
     /** The leased offsets below it are decoded. */
     private long nextOffset;
 
-    LeasedRecordDecoder(LeasedRecords message, TopicPartition partition, QueueWorkerSettings.Memory memory) {
+    LeasedRecordDecoder(LeasedRecords message, TopicPartition partition, ClientQueueWorkerSettings.Memory memory) {
         this.message = message;
         this.partition = partition;
         this.id = QueueWorkerProtoCodec.partition(message.getPartition());

@@ -31,7 +31,7 @@ final class QueueLeaseStreams {
             SharedAnswers.of(QueueServiceGrpc.getLeaseRecordsMethod(), LeaseRecordsResponse.parser());
 
     private final Session session;
-    private final QueueWorkerSettings settings;
+    private final ClientQueueWorkerSettings settings;
     private final BiConsumer<Integer, LeaseRecordsResponse> onResponse;
     private final BiConsumer<Integer, Failure> onEnd;
     private final Map<Integer, ToLeader> streams = new HashMap<>();
@@ -39,7 +39,7 @@ final class QueueLeaseStreams {
 
     QueueLeaseStreams(
             Session session,
-            QueueWorkerSettings settings,
+            ClientQueueWorkerSettings settings,
             BiConsumer<Integer, LeaseRecordsResponse> onResponse,
             BiConsumer<Integer, Failure> onEnd) {
         this.session = session;

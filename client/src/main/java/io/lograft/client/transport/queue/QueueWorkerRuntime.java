@@ -39,9 +39,9 @@ public final class QueueWorkerRuntime {
     private static final long WARNING_CHECK_MS = 1_000;
 
     private final Session session;
-    private final QueueWorkerSettings settings;
+    private final ClientQueueWorkerSettings settings;
     private final Function<Failure, RuntimeException> exceptions;
-    private final QueueWorkerHeartbeats heartbeats;
+    private final QueueWorkerHeartbeatSender heartbeats;
 
     // Owned by: client loop.
     private final QueueLeaseStreams streams;
@@ -63,7 +63,7 @@ public final class QueueWorkerRuntime {
     /** Creates the runtime. {@code exceptions} converts failures for the application. */
     public QueueWorkerRuntime(
             Session session,
-            QueueWorkerSettings settings,
+            ClientQueueWorkerSettings settings,
             Function<Failure, RuntimeException> exceptions,
             Consumer<String> onWarning) {
         this.session = session;
@@ -72,7 +72,7 @@ public final class QueueWorkerRuntime {
         this.onWarning = onWarning;
         this.warnings = new QueueWorkerWarnings(settings.queue());
         this.core = new QueueWorkerCore<>(settings.recordsMax());
-        this.heartbeats = new QueueWorkerHeartbeats(session, settings);
+        this.heartbeats = new QueueWorkerHeartbeatSender(session, settings);
         this.streams = new QueueLeaseStreams(session, settings, this::received, this::ended);
     }
 

@@ -97,7 +97,7 @@ class PartitionFetcherTest {
         reader.on(new PartitionFetcherEvent.LeaderIs(1, 5), 0, effects);
         reader.on(new PartitionFetcherEvent.Seek(100, -1), 0, effects);
 
-        for (long nowMs = 0; nowMs <= FetchFailureTracker.RECURRING_MS; nowMs += 1_000) {
+        for (long nowMs = 0; nowMs <= ConsumerFetchFailureTracker.RECURRING_MS; nowMs += 1_000) {
             assertThat(reader.readFailure(nowMs)).isNull();
             reader.on(PartitionFetcherEvent.Wake.INSTANCE, nowMs, effects);
             reader.on(
@@ -108,7 +108,7 @@ class PartitionFetcherTest {
                     effects);
         }
 
-        long overMs = FetchFailureTracker.RECURRING_MS + FetchFailureTracker.RECOVERED_MS;
+        long overMs = ConsumerFetchFailureTracker.RECURRING_MS + ConsumerFetchFailureTracker.RECOVERED_MS;
         assertThat(reader.readFailure(overMs - 1)).isEqualTo(failure);
         assertThat(effects).contains(new PartitionFetcherEffect.WakeAt(overMs));
         assertThat(reader.readFailure(overMs)).as("a quiet partition").isNull();

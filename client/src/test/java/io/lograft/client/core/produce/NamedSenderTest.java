@@ -291,7 +291,8 @@ class NamedSenderTest {
     }
 
     private List<PartitionSenderEffect> acknowledge(ProducerBatch batch, long offset) {
-        return on(new PartitionSenderEvent.Acknowledged(batch, new BatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
+        return on(new PartitionSenderEvent.Acknowledged(
+                batch, new ProducerBatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
     }
 
     private List<PartitionSenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
@@ -336,7 +337,7 @@ class NamedSenderTest {
     private record Outcome(long sequence, boolean hasExplicitTimestamp, List<String> outcomes)
             implements ProducedRecordCallback {
         @Override
-        public void acknowledged(BatchAck ack, int index) {
+        public void acknowledged(ProducerBatchAck ack, int index) {
             outcomes.add(sequence + "@" + (ack.baseOffset() + index));
         }
 

@@ -520,7 +520,8 @@ class PartitionSenderTest {
     }
 
     private List<PartitionSenderEffect> acknowledge(ProducerBatch batch, long offset) {
-        return on(new PartitionSenderEvent.Acknowledged(batch, new BatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
+        return on(new PartitionSenderEvent.Acknowledged(
+                batch, new ProducerBatchAck(PARTITION, offset, 0, -1, 1, 1, false)));
     }
 
     private List<PartitionSenderEffect> refuse(ProducerBatch batch, ErrorCode code) {
@@ -563,7 +564,7 @@ class PartitionSenderTest {
         }
 
         @Override
-        public void acknowledged(BatchAck ack, int index) {
+        public void acknowledged(ProducerBatchAck ack, int index) {
             outcomes.add(value + " at " + (ack.baseOffset() < 0 ? -1 : ack.baseOffset() + index));
         }
 

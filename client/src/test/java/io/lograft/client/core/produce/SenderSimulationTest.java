@@ -150,8 +150,8 @@ class SenderSimulationTest {
             } else {
                 FakePartition.Outcome outcome = log.append(message.bytes().array());
                 if (outcome.code() == ErrorCode.NONE) {
-                    BatchAck ack =
-                            new BatchAck(PARTITION, outcome.baseOffset(), epoch, -1, 1, 1, outcome.isDuplicate());
+                    ProducerBatchAck ack = new ProducerBatchAck(
+                            PARTITION, outcome.baseOffset(), epoch, -1, 1, 1, outcome.isDuplicate());
                     toClient.get(broker).add(new Reply(new PartitionSenderEvent.Acknowledged(message.batch(), ack)));
                 } else {
                     refuse(broker, message, outcome.code());
@@ -266,7 +266,7 @@ class SenderSimulationTest {
             }
 
             @Override
-            public void acknowledged(BatchAck ack, int index) {
+            public void acknowledged(ProducerBatchAck ack, int index) {
                 acknowledged.add(new Told(number, ack.baseOffset() + index));
             }
 

@@ -6,8 +6,8 @@ import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.controller.PreferredLeaderSettings;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMigrationPolicy;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
@@ -50,10 +50,10 @@ import java.util.stream.Stream;
 /** Builds a {@link BrokerConfig} from the parsed settings, and rejects values that contradict each other. */
 final class BrokerConfigBuilder {
 
-    private final ConfigValues values;
+    private final BrokerConfigValues values;
     private final boolean isPlaintextMeant;
 
-    BrokerConfigBuilder(ConfigValues values, boolean isPlaintextMeant) {
+    BrokerConfigBuilder(BrokerConfigValues values, boolean isPlaintextMeant) {
         this.values = values;
         this.isPlaintextMeant = isPlaintextMeant;
     }
@@ -321,15 +321,15 @@ final class BrokerConfigBuilder {
                 values.value(ReplicationSettingTable.REPLICA_LAG_MAX));
     }
 
-    private GroupConfig groups() throws ConfigException {
+    private GroupCoordinatorConfig groups() throws ConfigException {
         int sessionMin = values.value(GroupSettingTable.GROUP_SESSION_MIN);
         int sessionMax = values.value(GroupSettingTable.GROUP_SESSION_MAX);
         values.require(
                 sessionMax >= sessionMin,
                 GroupSettingTable.GROUP_SESSION_MAX,
                 "at least group.min.session.timeout.ms (" + sessionMin + ")");
-        GroupSettings standard = GroupSettings.DEFAULT;
-        GroupSettings settings = new GroupSettings(
+        GroupCoordinatorSettings standard = GroupCoordinatorSettings.DEFAULT;
+        GroupCoordinatorSettings settings = new GroupCoordinatorSettings(
                 sessionMin,
                 sessionMax,
                 Math.clamp(standard.sessionMsDefault(), sessionMin, sessionMax),
@@ -344,7 +344,7 @@ final class BrokerConfigBuilder {
                 values.value(GroupSettingTable.CONSUMER_HEARTBEAT),
                 GroupMigrationPolicy.valueOf(
                         values.value(GroupSettingTable.CONSUMER_MIGRATION).toUpperCase(Locale.ROOT)));
-        return new GroupConfig(
+        return new GroupCoordinatorConfig(
                 settings,
                 values.value(GroupSettingTable.OFFSETS_PARTITIONS),
                 values.value(GroupSettingTable.OFFSETS_REPLICATION),
@@ -354,8 +354,8 @@ final class BrokerConfigBuilder {
                                 Runtime.getRuntime().maxMemory()))));
     }
 
-    private TransactionConfig transactions() throws ConfigException {
-        return new TransactionConfig(
+    private TransactionCoordinatorConfig transactions() throws ConfigException {
+        return new TransactionCoordinatorConfig(
                 new TransactionSettings(
                         values.value(TransactionSettingTable.TRANSACTION_TIMEOUT_MAX),
                         values.value(TransactionSettingTable.TRANSACTIONAL_ID_EXPIRATION)

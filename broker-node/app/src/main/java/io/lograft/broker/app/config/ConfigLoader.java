@@ -226,7 +226,7 @@ public final class ConfigLoader {
      * longer session still gets the configured interval.
      */
     private void reconcileGroupTimeouts(int consumerSessionMs, Map<String, String> changes) throws ConfigException {
-        ConfigValues values = new ConfigValues(settings);
+        BrokerConfigValues values = new BrokerConfigValues(settings);
         String key = GroupSettingTable.CONSUMER_SESSION.key();
         if (values.optional(GroupSettingTable.CONSUMER_SESSION)
                 .filter(ms -> ms != consumerSessionMs)
@@ -241,7 +241,7 @@ public final class ConfigLoader {
         noteSlowHeartbeat(values, QueueSettingTable.SHARE_HEARTBEAT, values.value(QueueSettingTable.SHARE_SESSION));
     }
 
-    private void noteSlowHeartbeat(ConfigValues values, Setting<Integer> heartbeat, int sessionMs)
+    private void noteSlowHeartbeat(BrokerConfigValues values, Setting<Integer> heartbeat, int sessionMs)
             throws ConfigException {
         int mostMs = sessionMs / GroupMemberTimeouts.HEARTBEATS_PER_SESSION;
         values.optional(heartbeat)
@@ -260,7 +260,7 @@ public final class ConfigLoader {
             }
             try {
                 String text = normalizedText(key, setting);
-                Object value = ConfigValues.read(key, new SettingValue(text, setting.origin()));
+                Object value = BrokerConfigValues.read(key, new SettingValue(text, setting.origin()));
                 if (key.isAdjusted(text)) {
                     notes.add(key.key() + "=" + text + " from " + setting.origin() + " is changed to " + key.plain(text)
                             + ", the nearest value that Lograft supports");
@@ -285,7 +285,7 @@ public final class ConfigLoader {
             notes.add("ignored, because Lograft does not need these Kafka settings: " + String.join(", ", ignored));
         }
         KafkaEnvironmentVariables.noteOnOthers(environment).ifPresent(notes::add);
-        BrokerConfig config = new BrokerConfigBuilder(new ConfigValues(settings), isPlaintextMeant).build();
+        BrokerConfig config = new BrokerConfigBuilder(new BrokerConfigValues(settings), isPlaintextMeant).build();
         if (config.metadata().voters().size() % 2 == 0) {
             notes.add("an even number of voters survives no more failures than one voter fewer");
         }
@@ -314,7 +314,7 @@ public final class ConfigLoader {
                     ? new LenientPropertyValueParser(environment, path -> Files.exists(Path.of(path))).paths(written)
                     : LenientPropertyValueParser.plain(written);
         } catch (IllegalArgumentException e) {
-            throw ConfigValues.refusal(
+            throw BrokerConfigValues.refusal(
                     key, new SettingValue(written, setting.origin()), " (" + e.getMessage() + ")", key.allowed());
         }
         if (!meant.equals(written)) {

@@ -139,7 +139,7 @@ public record KafkaServerProperties(
         // Kafka has its metadata among the logs, unless told otherwise.
         Optional.ofNullable(settings.get(DIRECTORIES))
                 .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs, machine)));
-        BrokerId self = ConfigValues.read(
+        BrokerId self = BrokerConfigValues.read(
                 BrokerConfigKeys.BROKER_ID,
                 new SettingValue(
                         settings.getOrDefault(

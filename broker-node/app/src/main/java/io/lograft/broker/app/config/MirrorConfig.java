@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record MirrorConfig(Optional<String> directory, Duration offsetsInterval, Duration topicsInterval) {
 
-    static MirrorConfig of(ConfigValues values) throws ConfigException {
+    static MirrorConfig of(BrokerConfigValues values) throws ConfigException {
         return new MirrorConfig(
                 values.optional(MirrorSettingTable.MIRROR_CONFIG_DIR),
                 Duration.ofMillis(values.value(MirrorSettingTable.MIRROR_OFFSETS_INTERVAL)),

@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.store.S3ConnectionSettings;
 import io.lograft.metadata.setting.RemoteStorageSettingTable;
 import java.time.Duration;
@@ -25,10 +25,10 @@ public record RemoteStorageConfig(
         long downloadBytesPerSecond,
         Duration deleteDelay,
         Duration backupInterval,
-        TierConfig tier,
+        TopicTieredStorageConfig tier,
         Map<String, String> newTopicSettings) {
 
-    static RemoteStorageConfig read(ConfigValues values) throws ConfigException {
+    static RemoteStorageConfig read(BrokerConfigValues values) throws ConfigException {
         Optional<String> url = values.optional(RemoteStorageSettingTable.REMOTE_URL);
         S3ConnectionSettings s3 = new S3ConnectionSettings(
                 values.optional(RemoteStorageSettingTable.REMOTE_ENDPOINT),
@@ -48,13 +48,13 @@ public record RemoteStorageConfig(
                 values.optional(RemoteStorageSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.value(RemoteStorageSettingTable.REMOTE_DELETE_DELAY),
                 values.value(RemoteStorageSettingTable.REMOTE_BACKUP_INTERVAL),
-                TierConfig.ofBroker(
+                TopicTieredStorageConfig.ofBroker(
                         values.value(RemoteStorageSettingTable.LOCAL_RETENTION_MS),
                         values.value(RemoteStorageSettingTable.LOCAL_RETENTION_BYTES)),
                 newTopicSettings(values));
     }
 
-    private static Map<String, String> newTopicSettings(ConfigValues values) throws ConfigException {
+    private static Map<String, String> newTopicSettings(BrokerConfigValues values) throws ConfigException {
         boolean tiers = values.value(RemoteStorageSettingTable.TIERS_NEW_TOPICS);
         values.require(
                 !tiers || values.optional(RemoteStorageSettingTable.REMOTE_URL).isPresent(),

@@ -3,7 +3,7 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.PlaintextSaslConfig;
 import io.lograft.broker.access.login.SaslMechanisms;
-import io.lograft.broker.kafka.security.KerberosRules;
+import io.lograft.broker.kafka.security.KerberosPrincipalToUserRules;
 import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.metadata.setting.Setting;
 import java.nio.file.Path;
@@ -22,11 +22,13 @@ final class SaslConfigParser {
     static final Setting<Set<String>> TLS_MECHANISMS =
             SecuritySettingTable.TLS_MECHANISMS.readAs(SaslConfigParser::mechanisms);
     static final Setting<Path> KEYTAB = SecuritySettingTable.KERBEROS_KEYTAB.readAs(Path::of);
-    static final Setting<KerberosRules> RULES = SecuritySettingTable.KERBEROS_RULES.readAs(KerberosRules::parse);
+    static final Setting<KerberosPrincipalToUserRules> RULES =
+            SecuritySettingTable.KERBEROS_RULES.readAs(KerberosPrincipalToUserRules::parse);
 
     private SaslConfigParser() {}
 
-    static SaslConfig read(ConfigValues settings, SecurityMode mode, KafkaListenerConfig kafka) throws ConfigException {
+    static SaslConfig read(BrokerConfigValues settings, SecurityMode mode, KafkaListenerConfig kafka)
+            throws ConfigException {
         for (Setting<?> key : List.of(LISTENERS, KEYTAB)) {
             settings.require(
                     mode != SecurityMode.OPEN || settings.optional(key).isEmpty(),

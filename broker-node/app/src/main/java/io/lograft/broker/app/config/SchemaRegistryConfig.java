@@ -15,7 +15,7 @@ public record SchemaRegistryConfig(Optional<HostPort> listener, boolean isRequir
     private static final int USUAL_PORT = 8081;
 
     /** A broker that names another registry leaves the default port to it, as that one may start later. */
-    static SchemaRegistryConfig of(ConfigValues values) throws ConfigException {
+    static SchemaRegistryConfig of(BrokerConfigValues values) throws ConfigException {
         boolean isExplicit = values.isNonDefault(BrokerConfigKeys.LISTENERS);
         boolean hasOther = values.optional(BrokerConfigKeys.SCHEMA_REGISTRY_URL).isPresent();
         Optional<HostPort> listener =

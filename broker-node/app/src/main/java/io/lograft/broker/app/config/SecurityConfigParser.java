@@ -39,7 +39,7 @@ final class SecurityConfigParser {
     private SecurityConfigParser() {}
 
     /** Builds the configuration from all these keys. */
-    static SecurityConfig read(ConfigValues settings, KafkaListenerConfig kafka, boolean isPlaintextMeant)
+    static SecurityConfig read(BrokerConfigValues settings, KafkaListenerConfig kafka, boolean isPlaintextMeant)
             throws ConfigException {
         Optional<Path> directory = settings.optional(DIRECTORY);
         Optional<SecurityMode> configured = settings.optional(MODE);
@@ -63,7 +63,7 @@ final class SecurityConfigParser {
                         settings.optional(TLS_SUITES).orElse(List.of())));
     }
 
-    private static Optional<JwtAuthenticator.Settings> tokens(ConfigValues settings) throws ConfigException {
+    private static Optional<JwtAuthenticator.Settings> tokens(BrokerConfigValues settings) throws ConfigException {
         Optional<URL> keys = settings.optional(TOKEN_KEYS);
         if (keys.isEmpty()) {
             return Optional.empty();

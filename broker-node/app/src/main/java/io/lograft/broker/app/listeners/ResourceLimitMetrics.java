@@ -1,9 +1,9 @@
 package io.lograft.broker.app.listeners;
 
+import io.lograft.broker.budget.BrokerOverloadLimit;
 import io.lograft.broker.budget.ConnectionLimitTracker.Counts;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.budget.ProducerStateBudget;
-import io.lograft.broker.budget.ResourceLimitKind;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.transport.ConnectionAdmission;
@@ -32,7 +32,7 @@ public final class ResourceLimitMetrics {
         metrics.register(Metric.PRODUCER_STATES_LIMIT, producers::statesMax);
         metrics.register(Metric.GROUP_STATE_BYTES, groups::bytes);
         metrics.register(Metric.GROUP_STATE_LIMIT, groups::bytesMax);
-        for (ResourceLimitKind limit : ResourceLimitKind.values()) {
+        for (BrokerOverloadLimit limit : BrokerOverloadLimit.values()) {
             metrics.register(
                     Metric.LIMIT_REFUSALS,
                     limit.label(),

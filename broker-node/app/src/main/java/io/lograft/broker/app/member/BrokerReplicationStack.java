@@ -133,8 +133,8 @@ public final class BrokerReplicationStack {
         session = new BrokerSession(
                 settings.session(), loop, environment.dialer().forHeartbeats(), relay, interceptors.session());
         readiness.verdictsFrom(() -> session.image().broker(self));
-        readiness.laggingFrom(() -> RollingRestartChecker.describeLaggingReplicas(session.image(), self));
-        readiness.addStopBlocker(() -> RollingRestartChecker.stopBlockedReason(session.image(), self));
+        readiness.laggingFrom(() -> RollingRestartReadinessCheck.describeLaggingReplicas(session.image(), self));
+        readiness.addStopBlocker(() -> RollingRestartReadinessCheck.stopBlockedReason(session.image(), self));
         peers = new PeerChannels(
                 environment.dialer(),
                 () -> session.image().clusterId(),

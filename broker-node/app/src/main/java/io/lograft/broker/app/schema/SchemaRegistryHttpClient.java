@@ -23,7 +23,7 @@ import javax.net.ssl.SSLException;
  *
  * <p>It follows no redirect, so credentials and requests go only to the configured hosts.
  *
- * @param securityDirectory the certificates and credentials, as {@link SchemaRegistryCredentials} reads them
+ * @param securityDirectory the certificates and credentials, as {@link ExternalRegistryCredentials} reads them
  */
 public record SchemaRegistryHttpClient(List<SchemaRegistryUrl> addresses, Optional<Path> securityDirectory)
         implements ExternalSchemaRegistry {
@@ -86,9 +86,9 @@ public record SchemaRegistryHttpClient(List<SchemaRegistryUrl> addresses, Option
         request.setReadTimeout(TIMEOUT_MS);
         request.setInstanceFollowRedirects(false);
         request.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
-        Optional<String> authorization = address.userInfo().map(SchemaRegistryCredentials::basic);
+        Optional<String> authorization = address.userInfo().map(ExternalRegistryCredentials::basic);
         if (securityDirectory.isPresent()) {
-            SchemaRegistryCredentials login = new SchemaRegistryCredentials(securityDirectory.get());
+            ExternalRegistryCredentials login = new ExternalRegistryCredentials(securityDirectory.get());
             authorization = authorization.isPresent() ? authorization : login.authorization();
             if (request instanceof HttpsURLConnection secure) {
                 secure.setSSLSocketFactory(login.sockets());

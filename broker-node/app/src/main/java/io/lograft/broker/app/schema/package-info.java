@@ -2,7 +2,7 @@
  * Connects the decoder of records to a schema registry, by HTTP or HTTPS.
  *
  * <p>{@link io.lograft.broker.app.schema.SchemaRegistryHttpClient} sends the requests, on its caller's thread.
- * {@code SchemaRegistryCredentials} reads certificates and credentials from a directory. The broker's console and the
+ * {@code ExternalRegistryCredentials} reads certificates and credentials from a directory. The broker's console and the
  * command line both use this package.
  */
 package io.lograft.broker.app.schema;

@@ -79,7 +79,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final SecurityMode mode;
     private final Optional<Path> directory;
     private final Optional<BrokerCertificates> certificates;
-    private final Optional<AuditOutput> auditOutput;
+    private final Optional<AsyncAuditSink> auditOutput;
     private final BrokerAuthorizer authorizer;
     private final EventLoop loop;
     private final BlockingTaskPool passwordWorker;
@@ -90,7 +90,7 @@ public final class SecurityWiring implements AutoCloseable {
     private final Optional<BrokerTls> tls;
     private final GrpcTransport transport;
     private final HttpAuthenticator authenticator;
-    private final SecurityStatusPoller statusPoller;
+    private final BrokerSecurityStatusPoller statusPoller;
     private final Set<String> meteredUsers = new HashSet<>();
     private final PlaintextBrokerAllowList plaintextPeers = new PlaintextBrokerAllowList(Clock.SYSTEM);
 
@@ -108,7 +108,7 @@ public final class SecurityWiring implements AutoCloseable {
                         .orElse(named));
         certificates = directory.isPresent() ? Optional.of(read(directory.get(), config, image)) : Optional.empty();
         auditOutput = directory.isPresent()
-                ? Optional.of(new AuditOutput(new BrokerDirectoryLayout(config).auditFile()))
+                ? Optional.of(new AsyncAuditSink(new BrokerDirectoryLayout(config).auditFile()))
                 : Optional.empty();
         authorizer = new BrokerAuthorizer(
                 mode,
@@ -142,7 +142,7 @@ public final class SecurityWiring implements AutoCloseable {
                 authorizer.isEnforcing() ? Optional.of(ConnectionAdmission.AUTHENTICATION_TIMEOUT) : Optional.empty());
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
         authenticator = new HttpAuthenticator(config.brokerId(), credentialAuth, certificates);
-        statusPoller = new SecurityStatusPoller(config, image, transport);
+        statusPoller = new BrokerSecurityStatusPoller(config, image, transport);
     }
 
     private static BrokerCertificates read(Path directory, BrokerConfig config, Supplier<ClusterImage> image)
@@ -184,7 +184,7 @@ public final class SecurityWiring implements AutoCloseable {
 
     private void tick(BrokerMetrics metrics) {
         authorizer.tick();
-        auditOutput.ifPresent(AuditOutput::retry);
+        auditOutput.ifPresent(AsyncAuditSink::retry);
         sasl.tick(metrics, fileWorker);
         certificates.ifPresent(own -> fileWorker.execute(own::tick));
         certificates.ifPresent(own -> meter(own.users(), metrics));
@@ -346,6 +346,6 @@ public final class SecurityWiring implements AutoCloseable {
         loop.close();
         statusPoller.close();
         Stream.of(passwordWorker, tokenWorker, fileWorker).forEach(BlockingTaskPool::close);
-        auditOutput.ifPresent(AuditOutput::close);
+        auditOutput.ifPresent(AsyncAuditSink::close);
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.app.config.GroupConfig;
-import io.lograft.broker.app.config.TransactionConfig;
+import io.lograft.broker.app.config.GroupCoordinatorConfig;
+import io.lograft.broker.app.config.TransactionCoordinatorConfig;
 import io.lograft.broker.budget.MemoryBudgetCategory;
 import io.lograft.broker.cluster.BrokerProducerIdAllocator;
 import io.lograft.broker.cluster.BrokerSession;
@@ -91,7 +91,7 @@ public final class CoordinatorServices {
     }
 
     private static CoordinatorTopic offsetsTopic(GrpcServiceFactory.Parts parts) {
-        GroupConfig config = parts.config().groups();
+        GroupCoordinatorConfig config = parts.config().groups();
         return new CoordinatorTopic(
                 InternalTopic.OFFSETS,
                 parts.session()::image,
@@ -104,7 +104,7 @@ public final class CoordinatorServices {
     }
 
     private static CoordinatorTopic transactionsTopic(GrpcServiceFactory.Parts parts) {
-        TransactionConfig config = parts.config().transactions();
+        TransactionCoordinatorConfig config = parts.config().transactions();
         return new CoordinatorTopic(
                 InternalTopic.TRANSACTIONS,
                 parts.session()::image,

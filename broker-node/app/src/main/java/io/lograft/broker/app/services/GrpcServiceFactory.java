@@ -11,7 +11,7 @@ import io.lograft.broker.api.leadership.BrokerFencingHistory;
 import io.lograft.broker.api.leadership.LeadershipAdminOperations;
 import io.lograft.broker.api.leadership.ReassignmentAdminOperations;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
-import io.lograft.broker.api.metadata.MetadataWatches;
+import io.lograft.broker.api.metadata.MetadataWatchRegistry;
 import io.lograft.broker.api.metadata.ReplicaLogStateCollector;
 import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.api.produce.ProduceBacklogLimiter;
@@ -20,8 +20,8 @@ import io.lograft.broker.api.queue.QueueRedriveHandler;
 import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.api.queue.QueueSettingsView;
 import io.lograft.broker.api.queue.RedriveOffsetCommitter;
-import io.lograft.broker.api.quorum.QuorumAdmin;
-import io.lograft.broker.api.quorum.QuorumStatusMessages;
+import io.lograft.broker.api.quorum.QuorumAdminGrpcHandler;
+import io.lograft.broker.api.quorum.QuorumStatusProtoConverter;
 import io.lograft.broker.api.remote.RemoteStorageConfigChecker;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
@@ -134,7 +134,7 @@ public final class GrpcServiceFactory {
         }
 
         public QuorumDescriber quorumReader() {
-            return new QuorumDescriber(new LocalQuorumInfo(this), QuorumStatusMessages.leaderCall(peers()));
+            return new QuorumDescriber(new LocalQuorumInfo(this), QuorumStatusProtoConverter.leaderCall(peers()));
         }
 
         public TopicPolicyGuard policies() {
@@ -181,7 +181,7 @@ public final class GrpcServiceFactory {
         ClusterState state = parts.state();
         GrpcListOffsetsHandler offsets =
                 new GrpcListOffsetsHandler(partitions.replicas(), parts.metadata(), partitions.offsets());
-        MetadataWatches watches = new MetadataWatches(state, threads.metadata());
+        MetadataWatchRegistry watches = new MetadataWatchRegistry(state, threads.metadata());
         session.addListener(watches::resendIfAclsChanged);
         session.addListener((before, now, records) -> watches.changed());
         BrokerFencingHistory fencing = new BrokerFencingHistory();
@@ -214,7 +214,7 @@ public final class GrpcServiceFactory {
                         state,
                         parts.topicCommands(),
                         parts.topicChanges(),
-                        new QuorumAdmin(
+                        new QuorumAdminGrpcHandler(
                                 parts.quorumReader(),
                                 new VoterIdentityClient(state, parts.peers()),
                                 session::changeVoters),

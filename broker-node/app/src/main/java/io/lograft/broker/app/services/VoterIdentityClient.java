@@ -1,6 +1,6 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.quorum.QuorumAdminGrpcHandler;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.BrokerImage;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Queries a live broker for its voter identity (address and directory id), for quorum administration. Thread-safe. */
-record VoterIdentityClient(ClusterState state, PeerCalls peers) implements QuorumAdmin.VoterIdentities {
+record VoterIdentityClient(ClusterState state, PeerCalls peers) implements QuorumAdminGrpcHandler.VoterIdentities {
     @Override
     public CompletableFuture<Optional<Voter>> query(BrokerId broker) {
         if (state.image().broker(broker).filter(BrokerImage::isLive).isEmpty()) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.INTEGER;
 
 import io.lograft.broker.log.config.LogConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumTimings;
@@ -278,7 +278,7 @@ class ConfigLoaderTest {
 
         assertThat(remote.newTopicSettings()).isEqualTo(Map.of("remote.storage.enable", "true"));
         assertThat(remote.tier().with(Map.of("local.retention.bytes", "-2")))
-                .isEqualTo(TierConfig.ofBroker(3_600_000, -2));
+                .isEqualTo(TopicTieredStorageConfig.ofBroker(3_600_000, -2));
         assertThatThrownBy(() -> load("log.remote.storage.enable=true"))
                 .hasMessageContaining("unless remote.storage.url is set");
     }

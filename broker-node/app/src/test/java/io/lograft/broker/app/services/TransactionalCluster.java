@@ -18,7 +18,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.coordinator.CoordinatorTopic;
-import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.host.BareHost;
@@ -160,7 +160,7 @@ final class TransactionalCluster implements Clock {
                 loops,
                 () -> true,
                 metadata::image,
-                GroupSettings.DEFAULT,
+                GroupCoordinatorSettings.DEFAULT,
                 (groupId, kind) -> new ClassicGroup(groupId),
                 (reader, topic) -> true,
                 GroupCoordinatorMemoryBudget.unlimited());

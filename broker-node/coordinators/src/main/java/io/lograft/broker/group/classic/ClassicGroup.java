@@ -3,17 +3,17 @@ package io.lograft.broker.group.classic;
 import io.lograft.broker.group.ConsumerProtocolCodec;
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.JoinGroupValidator;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +144,7 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+    public Optional<GroupReply.Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings) {
         return JoinGroupValidator.refusal((GroupRequest.Join) request, settings);
     }
 
@@ -210,7 +210,7 @@ public final class ClassicGroup implements Group {
                         .orElseGet(() -> member.protocols().getFirst().metadata()),
                 member.assignment(),
                 List.of(),
-                Subscription.NONE,
+                GroupMemberSubscription.NONE,
                 List.of());
     }
 }

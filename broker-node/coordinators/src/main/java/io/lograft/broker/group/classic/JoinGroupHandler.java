@@ -1,13 +1,13 @@
 package io.lograft.broker.group.classic;
 
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupRecord.ClassicGeneration;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.Join;
 import io.lograft.broker.group.GroupRequest.Protocol;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.JoinGroupValidator;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -163,7 +163,7 @@ final class JoinGroupHandler {
         return Optional.empty();
     }
 
-    private Optional<Refused> full(Join request, GroupSettings settings) {
+    private Optional<Refused> full(Join request, GroupCoordinatorSettings settings) {
         return members.size() < settings.membersMax()
                 ? Optional.empty()
                 : Optional.of(Refused.groupFull(request.groupId(), settings.membersMax()));

@@ -2,7 +2,9 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.ConsumerProtocolCodec;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupRecord.ConsumerMemberState;
 import io.lograft.broker.group.GroupRecord.CurrentAssignment;
 import io.lograft.broker.group.GroupReply;
@@ -13,9 +15,7 @@ import io.lograft.broker.group.GroupRequest.Leave;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.Protocol;
 import io.lograft.broker.group.GroupRequest.Sync;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.JoinGroupValidator;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ final class ClassicMemberHandler {
         ConsumerProtocolCodec.MemberMetadata offer =
                 ConsumerProtocolCodec.decodeMetadata(preferred.metadata()).orElseThrow();
         ConsumerMemberState declared = declaredState(request, offer, former.map(ConsumerGroupMember::state), context);
-        Optional<LongPollHeartbeat> waiting =
+        Optional<LongPollGroupHeartbeat> waiting =
                 former.flatMap(member -> member.session().endWait());
         membership.joinClassic(
                 declared,
@@ -97,7 +97,7 @@ final class ClassicMemberHandler {
                                 given.clientHost())
                         : former.orElseThrow().identity(),
                 JoinGroupValidator.resolved(request.timeouts(), context.settings()),
-                new Subscription("", List.copyOf(offer.topics()), ""),
+                new GroupMemberSubscription("", List.copyOf(offer.topics()), ""),
                 former.map(ConsumerMemberState::memberEpoch).orElse(0),
                 isNew ? context.wallMs() : former.orElseThrow().joinedAtMs(),
                 former.map(ConsumerMemberState::holdings).orElse(CurrentAssignment.NONE),
@@ -106,7 +106,8 @@ final class ClassicMemberHandler {
     }
 
     /** The classic members keep a protocol in common, so that the group can become a classic one again. */
-    private Optional<Refused> inconsistent(Join request, Optional<ConsumerGroupMember> former, GroupSettings settings) {
+    private Optional<Refused> inconsistent(
+            Join request, Optional<ConsumerGroupMember> former, GroupCoordinatorSettings settings) {
         if (!request.protocolType().equals(ConsumerProtocolCodec.PROTOCOL_TYPE)
                 || ConsumerProtocolCodec.decodeMetadata(
                                 request.protocols().getFirst().metadata())
@@ -139,7 +140,7 @@ final class ClassicMemberHandler {
                                 + "'"));
     }
 
-    private Optional<Refused> full(GroupSettings settings) {
+    private Optional<Refused> full(GroupCoordinatorSettings settings) {
         return membership.members().count() < settings.membersMax()
                 ? Optional.empty()
                 : Optional.of(Refused.groupFull(groupId, settings.membersMax()));

@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
@@ -13,7 +14,6 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -93,7 +93,7 @@ public final class ConsumerGroup implements Group {
     @Override
     public void abandoned(long requestId, GroupContext context) {
         for (ConsumerGroupMember member : membership.members().view()) {
-            ConsumerMemberSession session = member.session();
+            CoordinatorMemberSession session = member.session();
             if (session.waiting().filter(wait -> wait.requestId() == requestId).isPresent()) {
                 session.connectionLost();
                 if (!member.state().identity().isStatic()) {
@@ -164,7 +164,7 @@ public final class ConsumerGroup implements Group {
     }
 
     @Override
-    public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+    public Optional<Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings) {
         return ConsumerHeartbeatValidator.refusal((ConsumerHeartbeat) request, settings);
     }
 

@@ -1,6 +1,7 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupMemberIdentity;
 import io.lograft.broker.group.GroupMemberTimeouts;
@@ -9,7 +10,6 @@ import io.lograft.broker.group.GroupRecord.CurrentAssignment;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -123,7 +123,7 @@ final class ConsumerGroupHeartbeatHandler {
         if (other.isPresent()) {
             replace(other.get(), request, context);
         } else if (known.isPresent()) {
-            Optional<LongPollHeartbeat> earlier = known.get().session().endWait();
+            Optional<LongPollGroupHeartbeat> earlier = known.get().session().endWait();
             membership.join(declaredState(request, known.get().state(), context), context);
             earlier.ifPresent(wait -> context.reply(wait.requestId(), membership.heartbeatReply(known.get())));
         } else {
@@ -135,7 +135,7 @@ final class ConsumerGroupHeartbeatHandler {
     }
 
     private void replace(ConsumerGroupMember former, ConsumerHeartbeat request, GroupContext context) {
-        Optional<LongPollHeartbeat> waiting = former.session().endWait();
+        Optional<LongPollGroupHeartbeat> waiting = former.session().endWait();
         membership.replaceStaticMember(former, declaredState(request, former.state(), context), context);
         waiting.ifPresent(wait -> context.reply(
                 wait.requestId(), fenced(former.id(), request.identity().instanceId(), member(request))));
@@ -149,7 +149,7 @@ final class ConsumerGroupHeartbeatHandler {
      */
     private Optional<Refused> refusalToReplace(
             ConsumerGroupMember member, ConsumerHeartbeat successor, GroupContext context) {
-        ConsumerMemberSession session = member.session();
+        CoordinatorMemberSession session = member.session();
         if (member.state().isAway()
                 || member.state().isClassic()
                 || session.isConnectionLost()
@@ -199,7 +199,7 @@ final class ConsumerGroupHeartbeatHandler {
                 false);
     }
 
-    private static GroupMemberTimeouts timeouts(GroupMemberTimeouts requested, GroupSettings settings) {
+    private static GroupMemberTimeouts timeouts(GroupMemberTimeouts requested, GroupCoordinatorSettings settings) {
         return new GroupMemberTimeouts(
                 requested.sessionMs() == 0 ? settings.sessionMsDefault() : requested.sessionMs(),
                 requested.rebalanceMs() == 0 ? settings.rebalanceMsDefault() : requested.rebalanceMs());
@@ -218,7 +218,7 @@ final class ConsumerGroupHeartbeatHandler {
 
     /** The member reads nothing any more, so the partitions that it was to give up are free. */
     private void leaveTemporarily(long requestId, ConsumerGroupMember member, GroupContext context) {
-        Optional<LongPollHeartbeat> earlier = member.session().endWait();
+        Optional<LongPollGroupHeartbeat> earlier = member.session().endWait();
         ConsumerMemberState state = member.state();
         membership.update(
                 member,
@@ -243,7 +243,7 @@ final class ConsumerGroupHeartbeatHandler {
             context.reply(requestId, refusal.get());
             return;
         }
-        Optional<LongPollHeartbeat> earlier = member.session().endWait();
+        Optional<LongPollGroupHeartbeat> earlier = member.session().endWait();
         member.recordHeartbeat(request);
         // A stale epoch means a lost response or a delayed request, so the response is only repeated.
         if (request.memberEpoch() == member.state().memberEpoch()) {
@@ -275,7 +275,7 @@ final class ConsumerGroupHeartbeatHandler {
     }
 
     private static ConsumerMemberState declaredState(
-            ConsumerHeartbeat request, ConsumerGroupMember member, GroupSettings settings) {
+            ConsumerHeartbeat request, ConsumerGroupMember member, GroupCoordinatorSettings settings) {
         ConsumerMemberState state = member.state();
         return new ConsumerMemberState(
                 state.identity(),
@@ -288,11 +288,12 @@ final class ConsumerGroupHeartbeatHandler {
     }
 
     private void respond(long requestId, ConsumerHeartbeat request, ConsumerGroupMember member, GroupContext context) {
-        ConsumerMemberSession session = member.session();
-        LongPollHeartbeat.Response response = LongPollHeartbeat.Response.of(member);
-        ConsumerMemberSession.HeartbeatExchange exchange =
-                new ConsumerMemberSession.HeartbeatExchange(request.memberEpoch(), request.owned(), response);
-        boolean hasChanged = !response.equals(new LongPollHeartbeat.Response(request.memberEpoch(), request.owned()));
+        CoordinatorMemberSession session = member.session();
+        LongPollGroupHeartbeat.Response response = LongPollGroupHeartbeat.Response.of(member);
+        CoordinatorMemberSession.HeartbeatExchange exchange =
+                new CoordinatorMemberSession.HeartbeatExchange(request.memberEpoch(), request.owned(), response);
+        boolean hasChanged =
+                !response.equals(new LongPollGroupHeartbeat.Response(request.memberEpoch(), request.owned()));
         long waitMs = Math.min(request.maxWaitMs(), ConsumerGroupReconciler.longestWaitMs(member));
         if (hasChanged) {
             waitMs = session.isRepeated(exchange) ? Math.min(waitMs, REPEATED_WAIT_MS) : 0;
@@ -301,7 +302,7 @@ final class ConsumerGroupHeartbeatHandler {
         if (waitMs <= 0) {
             context.reply(requestId, membership.heartbeatReply(member));
         } else {
-            session.beginWait(new LongPollHeartbeat(requestId, context.nowMs() + waitMs, response));
+            session.beginWait(new LongPollGroupHeartbeat(requestId, context.nowMs() + waitMs, response));
         }
     }
 }

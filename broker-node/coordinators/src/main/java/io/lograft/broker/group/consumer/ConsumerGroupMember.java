@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** A member of a KIP-848 consumer group: its persisted state and its session. */
 final class ConsumerGroupMember {
-    private final ConsumerMemberSession session = new ConsumerMemberSession();
+    private final CoordinatorMemberSession session = new CoordinatorMemberSession();
     private final Map<PartitionId, Integer> heldSinceEpochs = new TreeMap<>();
     private ConsumerMemberState state;
     private Optional<ConsumerHeartbeat> lastHeartbeat = Optional.empty();
@@ -48,7 +48,7 @@ final class ConsumerGroupMember {
         return state;
     }
 
-    ConsumerMemberSession session() {
+    CoordinatorMemberSession session() {
         return session;
     }
 

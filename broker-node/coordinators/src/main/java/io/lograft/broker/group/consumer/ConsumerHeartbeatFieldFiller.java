@@ -1,9 +1,9 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat.Part;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.PartitionId;
 import java.util.HashSet;
 import java.util.Set;
@@ -29,7 +29,7 @@ final class ConsumerHeartbeatFieldFiller {
                 new GroupMemberTimeouts(
                         request.timeouts().sessionMs(),
                         source.apply(Part.REBALANCE_TIMEOUT).timeouts().rebalanceMs()),
-                new Subscription(
+                new GroupMemberSubscription(
                         source.apply(Part.ASSIGNOR).subscription().assignor(),
                         source.apply(Part.TOPICS).subscription().topics(),
                         source.apply(Part.PATTERN).subscription().pattern(),

@@ -1,12 +1,12 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupErrorReason;
+import io.lograft.broker.group.GroupHeartbeatSizeValidator;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
-import io.lograft.broker.group.GroupMemberValidator;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
-import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.TopicPattern;
 import io.lograft.broker.group.assign.CoordinatorAssignor;
 import io.lograft.model.ErrorCode;
@@ -18,12 +18,12 @@ final class ConsumerHeartbeatValidator {
 
     private ConsumerHeartbeatValidator() {}
 
-    static Optional<Refused> refusal(ConsumerHeartbeat request, GroupSettings settings) {
+    static Optional<Refused> refusal(ConsumerHeartbeat request, GroupCoordinatorSettings settings) {
         int epoch = request.memberEpoch();
         if (epoch < ConsumerHeartbeat.LEAVING_TEMPORARILY) {
             return invalid("member epoch " + epoch + " is below " + ConsumerHeartbeat.LEAVING_TEMPORARILY);
         }
-        Optional<Refused> identity = GroupMemberValidator.ofIdentity(request.identity());
+        Optional<Refused> identity = GroupHeartbeatSizeValidator.ofIdentity(request.identity());
         if (identity.isPresent()) {
             return identity;
         }
@@ -38,7 +38,7 @@ final class ConsumerHeartbeatValidator {
         return timeoutRefusal(request.timeouts(), settings).or(() -> subscriptionRefusal(request.subscription()));
     }
 
-    private static Optional<Refused> timeoutRefusal(GroupMemberTimeouts timeouts, GroupSettings settings) {
+    private static Optional<Refused> timeoutRefusal(GroupMemberTimeouts timeouts, GroupCoordinatorSettings settings) {
         int sessionMs = timeouts.sessionMs();
         if (sessionMs != 0 && (sessionMs < settings.sessionMsMin() || sessionMs > settings.sessionMsMax())) {
             return Optional.of(new Refused(
@@ -51,8 +51,8 @@ final class ConsumerHeartbeatValidator {
                 : Optional.empty();
     }
 
-    private static Optional<Refused> subscriptionRefusal(Subscription subscription) {
-        Optional<Refused> topics = GroupMemberValidator.ofTopics(subscription.topics());
+    private static Optional<Refused> subscriptionRefusal(GroupMemberSubscription subscription) {
+        Optional<Refused> topics = GroupHeartbeatSizeValidator.ofTopics(subscription.topics());
         if (topics.isPresent()) {
             return topics;
         }

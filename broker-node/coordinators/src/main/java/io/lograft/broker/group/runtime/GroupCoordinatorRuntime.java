@@ -3,12 +3,12 @@ package io.lograft.broker.group.runtime;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watcher {
     private final CoordinatorRuntime<GroupCoordinatorCore, GroupRequest, GroupReply> runtime;
     private final Supplier<ClusterImage> image;
-    private final GroupSettings settings;
+    private final GroupCoordinatorSettings settings;
     private final GroupShard.GroupFactory factory;
     private final BiPredicate<String, String> mayRead;
     private volatile TransactionOutcomeResolver resolver = TransactionOutcomeResolver.NONE;
@@ -47,7 +47,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
             EventLoopGroup loops,
             BooleanSupplier isClockSound,
             Supplier<ClusterImage> image,
-            GroupSettings settings,
+            GroupCoordinatorSettings settings,
             GroupShard.GroupFactory factory,
             BiPredicate<String, String> mayRead,
             GroupCoordinatorMemoryBudget budget) {
@@ -67,7 +67,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
         return new GroupShard(
                 settings,
                 factory,
-                new MetadataTopicCatalog(image.get(), image, mayRead),
+                new GroupCoordinatorTopicSnapshot(image.get(), image, mayRead),
                 clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
     }
 
@@ -80,7 +80,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
         resolver.resolve(groupId, transaction, ended);
     }
 
-    public GroupSettings settings() {
+    public GroupCoordinatorSettings settings() {
         return settings;
     }
 
@@ -97,7 +97,7 @@ public final class GroupCoordinatorRuntime implements LocalReplicaRegistry.Watch
     /** Notifies the groups of topics and partitions that were added or removed. Runs on the metadata loop. */
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
-            GroupCoordinatorTopicView catalog = new MetadataTopicCatalog(now, image, mayRead);
+            GroupCoordinatorTopicView catalog = new GroupCoordinatorTopicSnapshot(now, image, mayRead);
             runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
             if (before.topics().stream()
                     .anyMatch(topic -> now.isCutToUploadsSince(topic.id(), topic.restoredEpoch()))) {

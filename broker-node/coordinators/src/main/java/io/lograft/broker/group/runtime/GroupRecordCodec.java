@@ -5,12 +5,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.ClassicGroupValue;
@@ -336,7 +336,7 @@ public final class GroupRecordCodec {
         return new GroupRecord.ConsumerMemberState(
                 new GroupMemberIdentity(id, value.getGroupInstanceId(), value.getClientId(), value.getClientHost()),
                 new GroupMemberTimeouts(value.getSessionTimeoutMs(), value.getRebalanceTimeoutMs()),
-                new Subscription(
+                new GroupMemberSubscription(
                         value.getAssignor(), value.getTopicsList(), value.getTopicPattern(), value.getPatternReader()),
                 value.getMemberEpoch(),
                 value.getJoinedAtMs(),

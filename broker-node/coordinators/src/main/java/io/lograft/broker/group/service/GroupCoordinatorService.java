@@ -1,10 +1,10 @@
 package io.lograft.broker.group.service;
 
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.broker.transport.LeaderLookupResult;
@@ -29,7 +29,7 @@ public final class GroupCoordinatorService {
         this.barrier = barrier;
     }
 
-    public GroupSettings settings() {
+    public GroupCoordinatorSettings settings() {
         return coordinators.settings();
     }
 

@@ -2,11 +2,13 @@ package io.lograft.broker.group.share;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupErrorReason;
+import io.lograft.broker.group.GroupHeartbeatSizeValidator;
 import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
-import io.lograft.broker.group.GroupMemberValidator;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRecord.ShareMember;
@@ -18,9 +20,7 @@ import io.lograft.broker.group.GroupRequest.ChangeShareGroup;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareLimits;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -85,7 +85,8 @@ public final class ShareGroup implements Group {
         if (request.memberEpoch() == ConsumerHeartbeat.JOINING && topics.isEmpty()) {
             return Optional.of(new Refused(ErrorCode.INVALID_REQUEST, "a member needs at least one topic to join"));
         }
-        return GroupMemberValidator.ofIdentity(request.identity()).or(() -> GroupMemberValidator.ofTopics(topics));
+        return GroupHeartbeatSizeValidator.ofIdentity(request.identity())
+                .or(() -> GroupHeartbeatSizeValidator.ofTopics(topics));
     }
 
     private GroupReply heartbeat(ShareHeartbeat request, GroupContext context) {
@@ -266,7 +267,7 @@ public final class ShareGroup implements Group {
                 partitions.stream()
                         .map(partition -> new GroupRecord.HeldPartition(partition, member.joinedAtMs()))
                         .toList(),
-                new Subscription("", member.topics(), ""),
+                new GroupMemberSubscription("", member.topics(), ""),
                 partitions);
     }
 
@@ -311,7 +312,7 @@ public final class ShareGroup implements Group {
     }
 
     @Override
-    public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+    public Optional<Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings) {
         throw onlyOfConsumerGroups();
     }
 

@@ -1,8 +1,8 @@
 package io.lograft.broker.queue.partition;
 
 import io.lograft.broker.queue.DeadLetter;
-import io.lograft.broker.queue.QueueBatch;
-import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueDeliverySettings;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.record.DecodedRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +30,7 @@ final class PendingDeadLetterTracker {
     private final QueuePartitionLogView log;
     private final QueueRecordStateTracker unfinished;
     private final QueueDirtyPageTracker changes;
-    private final Supplier<QueuePolicy> policy;
+    private final Supplier<QueueDeliverySettings> policy;
 
     /** The last sequence assigned in each unpersisted change, by change number. */
     private final NavigableMap<Long, Long> unstored = new TreeMap<>();
@@ -67,7 +67,7 @@ final class PendingDeadLetterTracker {
             QueuePartitionLogView log,
             QueueRecordStateTracker unfinished,
             QueueDirtyPageTracker changes,
-            Supplier<QueuePolicy> policy,
+            Supplier<QueueDeliverySettings> policy,
             QueueStateHeader head) {
         this.log = log;
         this.unfinished = unfinished;
@@ -124,7 +124,7 @@ final class PendingDeadLetterTracker {
                 moveDeferredToEnd();
                 break;
             }
-            QueueBatch batch = log.batchAt(first.offset).orElse(null);
+            QueueRecordBatchView batch = log.batchAt(first.offset).orElse(null);
             if (batch == null) {
                 break;
             }
@@ -155,7 +155,7 @@ final class PendingDeadLetterTracker {
                 .toList();
         Set<Long> offsets = chosen.stream().map(record -> record.offset).collect(Collectors.toSet());
         List<DeadLetter> letters = new ArrayList<>();
-        QueueBatch batch = null;
+        QueueRecordBatchView batch = null;
         Map<Long, DecodedRecord> contents = Map.of();
         long bytes = 0;
         for (int i = 0; i < chosen.size() && bytes < LETTERS_BYTES_MAX; i++) {
@@ -183,7 +183,7 @@ final class PendingDeadLetterTracker {
         return letters;
     }
 
-    /** See {@link QueuePartition#routeDeadLetters}. */
+    /** See {@link QueuePartitionStateMachine#routeDeadLetters}. */
     OptionalInt route(List<DeadLetter> letters, int source, int partitionCount) {
         int wanted = source % partitionCount;
         boolean exists = partition >= 0 && partition < partitionCount;

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.partition;
 
-import io.lograft.broker.queue.QueueBatch;
 import io.lograft.broker.queue.QueueKeyHasher;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.broker.queue.QueueScanSettings;
 
 /**
@@ -80,7 +80,7 @@ final class QueueLogScanner {
                 record = records.from(record.offset + 1)) {
             keysKnownBelow = record.offset;
             if (record.keyHash == QueueKeyHasher.UNKNOWN && record.offset >= log.startOffset()) {
-                QueueBatch batch = log.batchAt(record.offset).orElse(null);
+                QueueRecordBatchView batch = log.batchAt(record.offset).orElse(null);
                 if (batch == null) {
                     return false;
                 }
@@ -99,7 +99,7 @@ final class QueueLogScanner {
             if (visited >= BUDGET) {
                 return true;
             }
-            QueueBatch batch = log.batchAt(next).orElse(null);
+            QueueRecordBatchView batch = log.batchAt(next).orElse(null);
             if (batch == null) {
                 break;
             }
@@ -113,7 +113,7 @@ final class QueueLogScanner {
         return !isAtLimit() && !changes.isFull();
     }
 
-    private void scan(QueueBatch batch, long wallMs) {
+    private void scan(QueueRecordBatchView batch, long wallMs) {
         changes.headChanged();
         lastEpoch = batch.header().leaderEpoch();
         for (int index = batch.indexFrom(next); index < batch.count(); index++) {
@@ -124,7 +124,7 @@ final class QueueLogScanner {
             }
             long dueMs = dueMs(batch, index);
             long keyHash = rules.isOrdered() ? batch.keyHash(index) : QueueKeyHasher.UNKNOWN;
-            if (rules.hasDelays() && batch.dueMs(index, rules) == QueueBatch.UNREADABLE_TIME) {
+            if (rules.hasDelays() && batch.dueMs(index, rules) == QueueRecordBatchView.UNREADABLE_TIME) {
                 unreadableDelays++;
             }
             QueueKeyBacklog lane = dueMs == 0 && QueueKeyHasher.isKey(keyHash) ? lanes.find(keyHash) : null;
@@ -137,7 +137,7 @@ final class QueueLogScanner {
         next = batch.header().nextOffset();
     }
 
-    private long dueMs(QueueBatch batch, int index) {
+    private long dueMs(QueueRecordBatchView batch, int index) {
         return rules.hasDelays() ? Math.max(0, batch.dueMs(index, rules)) : 0;
     }
 
@@ -157,7 +157,7 @@ final class QueueLogScanner {
         long from = leading.searchFrom;
         long to = from;
         for (int visited = 0; to < next && visited < BUDGET && leading.stoppedAt < 0 && leading.behindCount > 0; ) {
-            QueueBatch batch = log.batchAt(to).orElse(null);
+            QueueRecordBatchView batch = log.batchAt(to).orElse(null);
             if (batch == null) {
                 break;
             }
@@ -175,7 +175,7 @@ final class QueueLogScanner {
         return lanes.nextToRefill() != null;
     }
 
-    private void refill(QueueBatch batch, long from, long fromOffset, long wallMs) {
+    private void refill(QueueRecordBatchView batch, long from, long fromOffset, long wallMs) {
         for (int index = batch.indexFrom(fromOffset); index < batch.count() && batch.offset(index) < next; index++) {
             long offset = batch.offset(index);
             QueueKeyBacklog lane = lanes.find(batch.keyHash(index));

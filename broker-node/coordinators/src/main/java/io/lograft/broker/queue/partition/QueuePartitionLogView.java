@@ -1,11 +1,11 @@
 package io.lograft.broker.queue.partition;
 
-import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
 import java.util.Optional;
 
-/** The non-blocking interface through which a {@link QueuePartition} reads its partition's log. */
+/** The non-blocking interface through which a {@link QueuePartitionStateMachine} reads its partition's log. */
 public interface QueuePartitionLogView {
 
     /** Sets the isolation level for all further calls. */
@@ -23,7 +23,7 @@ public interface QueuePartitionLogView {
      * The first batch that ends at the offset or later. No record lies between the offset and that batch. Empty if the
      * offset is outside the log or cannot be read yet.
      */
-    Optional<QueueBatch> batchAt(long offset);
+    Optional<QueueRecordBatchView> batchAt(long offset);
 
     /** The greatest timestamp of the {@link #batchAt batch at an offset}, or -1. It may be an estimate. */
     default long timestampAt(long offset) {

@@ -1,9 +1,9 @@
 package io.lograft.broker.queue.partition;
 
 import io.lograft.broker.queue.AcquireLimits;
-import io.lograft.broker.queue.QueueBatch;
 import io.lograft.broker.queue.QueueLeaseGrant;
 import io.lograft.broker.queue.QueueLeasedRange;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.WorkerIsolation;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ final class QueueRecordSelector {
 
     private final List<ByteBuffer> batches = new ArrayList<>();
     private final List<QueueLeasedRange> ranges = new ArrayList<>();
-    private QueueBatch lastBatch;
+    private QueueRecordBatchView lastBatch;
     private long sizeBytes;
     private int count;
     private int countMax;
@@ -77,7 +77,7 @@ final class QueueRecordSelector {
             if (isFull || joinsOthers || (count > 0 && needsSeparateGrant(record))) {
                 break;
             }
-            QueueBatch batch =
+            QueueRecordBatchView batch =
                     isInLastBatch ? lastBatch : log.batchAt(record.offset).orElse(null);
             if (batch == null) {
                 break;
@@ -133,7 +133,7 @@ final class QueueRecordSelector {
         return record.attempts >= Math.max(attemptsMax - 1, isKafka ? 2 : 1);
     }
 
-    private boolean add(QueueBatch batch) {
+    private boolean add(QueueRecordBatchView batch) {
         long total = sizeBytes + batch.header().sizeBytes();
         if (total > limits.bytesMax() && !(limits.isFirst() && batches.isEmpty())) {
             return false;

@@ -1,9 +1,9 @@
 package io.lograft.broker.queue.partition;
 
 import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueOffsetRange;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
@@ -33,14 +33,14 @@ final class QueueSettlementHandler {
     private final QueueRecordStateTracker unfinished;
     private final QueueLeaseTracker leases;
     private final PendingDeadLetterTracker deadLetters;
-    private final Supplier<QueuePolicy> policy;
+    private final Supplier<QueueDeliverySettings> policy;
 
     QueueSettlementHandler(
             QueuePartitionLogView log,
             QueueRecordStateTracker unfinished,
             QueueLeaseTracker leases,
             PendingDeadLetterTracker deadLetters,
-            Supplier<QueuePolicy> policy) {
+            Supplier<QueueDeliverySettings> policy) {
         this.log = log;
         this.unfinished = unfinished;
         this.leases = leases;
@@ -171,7 +171,7 @@ final class QueueSettlementHandler {
 
     private void fail(OpenQueueRecord record, long requestedBackoffMs, String reason, long wallMs) {
         noteFailure(record, reason);
-        QueuePolicy.Retries retries = policy.get().retries();
+        QueueDeliverySettings.Retries retries = policy.get().retries();
         if (record.attempts >= retries.attemptsMax()) {
             record.reason = record.reason.isEmpty() ? "its last attempt failed" : record.reason;
             deadLetters.deadLetter(record);

@@ -1,8 +1,8 @@
 package io.lograft.broker.queue.partition;
 
 import io.lograft.broker.queue.DeadRecordReference;
-import io.lograft.broker.queue.QueueBatch;
 import io.lograft.broker.queue.QueueKeyHasher;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +50,9 @@ final class RedriveRecordReopener {
 
     /** Returns how many records were opened. Returns -1, and opens none, if a record cannot be read or stored now. */
     long reopen(
-            List<DeadRecordReference> records, BiPredicate<DeadRecordReference, QueueBatch> isOriginal, long wallMs) {
+            List<DeadRecordReference> records,
+            BiPredicate<DeadRecordReference, QueueRecordBatchView> isOriginal,
+            long wallMs) {
         List<DeadRecordReference> finished = records.stream()
                 .distinct()
                 .filter(record -> record.offset() >= log.startOffset()
@@ -76,7 +78,8 @@ final class RedriveRecordReopener {
         return keyHashes.size();
     }
 
-    private void readInfo(DeadRecordReference record, BiPredicate<DeadRecordReference, QueueBatch> isOriginal) {
+    private void readInfo(
+            DeadRecordReference record, BiPredicate<DeadRecordReference, QueueRecordBatchView> isOriginal) {
         log.batchAt(record.offset()).ifPresent(batch -> {
             int index = batch.indexFrom(record.offset());
             recordInfos.put(

@@ -8,8 +8,8 @@ import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.redrive.DeadLetterRedrive;
 import io.lograft.broker.queue.redrive.RedriveCursor;
@@ -152,7 +152,7 @@ public final class BrokerQueueService implements QueueOperations {
     @Override
     public BrokerQueueWorkerSession open(
             String queue, String member, QueueWorkerKind kind, BrokerQueueWorkerSession.Listener listener) {
-        return new QueueWorkerSession(context, queue, member, kind, listener);
+        return new BrokerQueueWorkerSessionRuntime(context, queue, member, kind, listener);
     }
 
     @Override
@@ -224,7 +224,7 @@ public final class BrokerQueueService implements QueueOperations {
     }
 
     @Override
-    public QueuePolicy policy(String queue) {
+    public QueueDeliverySettings policy(String queue) {
         return context.settings().policy(context.image().get(), queue);
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.broker.queue.partition.QueuePartitionLogView;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -96,7 +96,7 @@ final class CachingQueueLog implements QueuePartitionLogView {
     }
 
     @Override
-    public Optional<QueueBatch> batchAt(long offset) {
+    public Optional<QueueRecordBatchView> batchAt(long offset) {
         if (offset < startOffset() || offset >= endOffset()) {
             return Optional.empty();
         }
@@ -187,7 +187,9 @@ final class CachingQueueLog implements QueuePartitionLogView {
                 RecordBatch batch = reader.batch();
                 cache.put(
                         from,
-                        batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
+                        batches.aborted().covers(batch.header())
+                                ? QueueRecordBatchView.aborted(batch)
+                                : QueueRecordBatchView.of(batch));
                 from = batch.nextOffset();
             }
         }

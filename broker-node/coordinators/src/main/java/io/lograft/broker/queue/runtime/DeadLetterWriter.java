@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.broker.queue.DeadLetter;
-import io.lograft.broker.queue.partition.QueuePartition;
+import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.ProducedRecordSettingTable;
@@ -51,7 +51,7 @@ final class DeadLetterWriter {
     }
 
     private final QueuePartitionLeadership term;
-    private final QueuePartition core;
+    private final QueuePartitionStateMachine core;
     private final DeadLetterBatchBuilder batches;
     private final Runnable progressed;
     private boolean isBusy;
@@ -65,7 +65,8 @@ final class DeadLetterWriter {
     /** Up to this sequence the letters go one by one, as the topic has refused them together. */
     private long singleUpTo;
 
-    DeadLetterWriter(QueuePartitionLeadership term, QueuePartition core, long incarnation, Runnable progressed) {
+    DeadLetterWriter(
+            QueuePartitionLeadership term, QueuePartitionStateMachine core, long incarnation, Runnable progressed) {
         this.term = term;
         this.core = core;
         this.progressed = progressed;

@@ -1,6 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ final class QueueBatchCache {
     private static final int DECODED_RECORD_BYTES = 20;
 
     /** No record lies between {@code from} and the batch. */
-    private record Entry(long from, QueueBatch batch) {
+    private record Entry(long from, QueueRecordBatchView batch) {
         long lastOffset() {
             return batch.header().lastOffset();
         }
@@ -48,7 +48,7 @@ final class QueueBatchCache {
     }
 
     /** The first batch that ends at the offset or later, if it is known that no record lies before it. */
-    Optional<QueueBatch> find(long offset) {
+    Optional<QueueRecordBatchView> find(long offset) {
         Map.Entry<Long, Entry> found = byLastOffset.ceilingEntry(offset);
         if (found == null || found.getValue().from() > offset) {
             return Optional.empty();
@@ -61,7 +61,7 @@ final class QueueBatchCache {
     }
 
     /** Keeps the batch that a read from this offset has returned. */
-    void put(long readFrom, QueueBatch batch) {
+    void put(long readFrom, QueueRecordBatchView batch) {
         Entry entry = new Entry(Math.min(readFrom, batch.header().baseOffset()), batch);
         // Compaction joins batches. One from before that would hide the new batch from the offsets below its own.
         List.copyOf(byLastOffset

@@ -2,8 +2,8 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.ClusterImage;
@@ -122,7 +122,7 @@ final class QueuePartitionLeadership {
     }
 
     void loaded(QueueStateLoader.Loaded state) {
-        QueuePolicy policy = context.settings().policy(image(), queue);
+        QueueDeliverySettings policy = context.settings().policy(image(), queue);
         try {
             loaded = new QueuePartitionRuntime(this, state, policy, wake);
         } catch (IllegalArgumentException | BufferUnderflowException malformed) {

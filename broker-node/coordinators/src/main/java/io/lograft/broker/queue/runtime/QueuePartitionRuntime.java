@@ -4,14 +4,14 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.DeadRecordReference;
 import io.lograft.broker.queue.ParsedDeadLetter;
 import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueOffsetRange;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.RedriveCounts;
 import io.lograft.broker.queue.SelectedDeadLetters;
-import io.lograft.broker.queue.partition.QueuePartition;
+import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
 import io.lograft.broker.queue.store.DeadLetterPositionCodec;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Does the I/O for a {@link QueuePartition}, the delivery state of a queue (share group) in one partition. It reads the
- * log, persists state changes, and writes failed records to the dead-letter topic. It exists while that state is
- * loaded.
+ * Does the I/O for a {@link QueuePartitionStateMachine}, the delivery state of a queue (share group) in one partition.
+ * It reads the log, persists state changes, and writes failed records to the dead-letter topic. It exists while that
+ * state is loaded.
  *
  * <p>Owned by: the queue's loop.
  */
@@ -37,7 +37,7 @@ final class QueuePartitionRuntime {
     /** Retention repeats its demand, so one that it has dropped ends by itself. */
     private static final long GIVE_UP_FOR_MS = 2_000;
 
-    final QueuePartition core;
+    final QueuePartitionStateMachine core;
     final QueueStateWriter writer;
     private final ReplicaRuntime partition;
     private final EventLoop loop;
@@ -59,12 +59,15 @@ final class QueuePartitionRuntime {
 
     /** Throws as {@link QueueStateHeader#decode} does. {@code wake} is called when there may be something new to do. */
     QueuePartitionRuntime(
-            QueuePartitionLeadership term, QueueStateLoader.Loaded loaded, QueuePolicy policy, Runnable wake) {
+            QueuePartitionLeadership term,
+            QueueStateLoader.Loaded loaded,
+            QueueDeliverySettings policy,
+            Runnable wake) {
         partition = term.partition;
         loop = term.loop;
         memory = term.context.memory();
         log = new CachingQueueLog(term.context, term.partition, term.epoch, term.loop, wake);
-        core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
+        core = new QueuePartitionStateMachine(log, policy, loaded.head(), loaded.pages());
         core.truncateTo(loaded.cutOffset());
         core.loadRedriven(DeadLetterPositionCodec.progress(loaded.stored().getRedrivenList()));
         writer = new QueueStateWriter(term, core, loaded.stored(), wake);
@@ -88,7 +91,7 @@ final class QueuePartitionRuntime {
 
     /** Applies a worker's settlements, and answers once they are stored. */
     void settle(
-            QueueWorkerSession worker,
+            BrokerQueueWorkerSessionRuntime worker,
             List<QueueSettlement> settlements,
             QueueClockReading time,
             Consumer<QueueSettleResult> respond) {
@@ -104,9 +107,9 @@ final class QueuePartitionRuntime {
         respondAfterWrite(settled, this::afterFormerLeaders, respond);
     }
 
-    /** See {@link QueuePartition#reclaim}. A worker that has left gets no lease. */
+    /** See {@link QueuePartitionStateMachine#reclaim}. A worker that has left gets no lease. */
     void reclaim(
-            QueueWorkerSession worker,
+            BrokerQueueWorkerSessionRuntime worker,
             List<QueueOffsetRange> offsets,
             QueueClockReading time,
             Consumer<QueueSettleResult> respond) {
@@ -136,14 +139,15 @@ final class QueuePartitionRuntime {
     }
 
     /** Brings the core up to date, before anything is asked of it. */
-    void tick(QueuePolicy policy, QueueClockReading time) {
+    void tick(QueueDeliverySettings policy, QueueClockReading time) {
         core.configure(policy, memory.countRecords(countedRecords, core.openCount()));
         countedRecords = core.openCount();
-        core.tick(time).forEach((holder, offsets) -> ((QueueWorkerSession) holder).lost(partition.id(), offsets));
+        core.tick(time)
+                .forEach((holder, offsets) -> ((BrokerQueueWorkerSessionRuntime) holder).lost(partition.id(), offsets));
     }
 
     /** Starts the writes that are due, and returns in how many milliseconds there is something to do. */
-    long flush(QueuePolicy policy, QueueClockReading time) {
+    long flush(QueueDeliverySettings policy, QueueClockReading time) {
         log.tick(time.nowMs());
         // The workers of a former leader may still reclaim their records.
         if (time.nowMs() < giveUpUntilMs && !awaitsReclaims(time)) {
@@ -154,7 +158,10 @@ final class QueuePartitionRuntime {
         return time.nowMs() < leasesFromMs ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
     }
 
-    /** Has the next rounds {@link QueuePartition#giveUpBelow give up} records, and answers with the stored progress. */
+    /**
+     * Has the next rounds {@link QueuePartitionStateMachine#giveUpBelow give up} records, and answers with the stored
+     * progress.
+     */
     void giveUpBelow(long offset, QueueClockReading time, Consumer<QueueRetentionHold.Progress> respond) {
         QueueRetentionHold.Progress progress = new QueueRetentionHold.Progress(core.startOffset(), givenUpCount);
         if (progress.startOffset() < offset) {
@@ -165,12 +172,12 @@ final class QueuePartitionRuntime {
                 respond.accept(code == ErrorCode.NONE ? progress : QueueRetentionHold.Progress.UNKNOWN));
     }
 
-    /** See {@link QueuePartition#redrive}. */
+    /** See {@link QueuePartitionStateMachine#redrive}. */
     Optional<RedriveCounts> redrive(PartitionId from, List<ParsedDeadLetter> letters, QueueClockReading time) {
         return core.redrive(from, letters, origin(), time);
     }
 
-    /** See {@link QueuePartition#redriveChosen}. */
+    /** See {@link QueuePartitionStateMachine#redriveChosen}. */
     Optional<RedriveCounts> redriveChosen(SelectedDeadLetters chosen, QueueClockReading time) {
         return core.redriveChosen(chosen, origin(), time);
     }

@@ -86,7 +86,7 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
                             command -> QueueScheduler.execute(
                                     context,
                                     request.getQueue(),
-                                    queue -> new QueueAdminCommandHandler(
+                                    queue -> new QueuePartitionAdminHandler(
                                                     queue,
                                                     QueuePeerMessageCodec.partition(request),
                                                     report -> response.complete(QueuePeerMessageCodec.message(report)))

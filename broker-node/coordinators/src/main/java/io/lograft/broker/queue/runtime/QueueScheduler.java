@@ -2,8 +2,8 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.PartitionLeaderLookup;
@@ -38,7 +38,7 @@ final class QueueScheduler {
     private final WaitingQueueWorkers waiting;
     private final AtomicBoolean isRoundScheduled = new AtomicBoolean();
     private long policyIndex = Long.MIN_VALUE;
-    private QueuePolicy policy;
+    private QueueDeliverySettings policy;
     private long timerDueMs = Long.MAX_VALUE;
 
     private QueueScheduler(QueueContext context, String name) {
@@ -72,7 +72,7 @@ final class QueueScheduler {
         return new QueueClockReading(loop.clock().nowMs(), loop.clock().wallMs());
     }
 
-    QueuePolicy policy() {
+    QueueDeliverySettings policy() {
         ClusterImage image = context.image().get();
         if (image.index() != policyIndex) {
             policy = context.settings().policy(image, name);
@@ -131,7 +131,7 @@ final class QueueScheduler {
                 .orElse(QueuePartitionStatus.NOT_STARTED);
     }
 
-    void release(QueueWorkerSession worker) {
+    void release(BrokerQueueWorkerSessionRuntime worker) {
         QueueClockReading time = time();
         partitions
                 .values()

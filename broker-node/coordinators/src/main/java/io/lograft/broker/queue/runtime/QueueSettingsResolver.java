@@ -1,6 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.metadata.command.Feature;
@@ -47,17 +47,17 @@ public final class QueueSettingsResolver {
         return setting.ofGroup(image.settings(SettingsOwner.group(queue))).orElseGet(() -> ofBroker(setting));
     }
 
-    QueuePolicy policy(ClusterImage image, String queue) {
+    QueueDeliverySettings policy(ClusterImage image, String queue) {
         boolean isCommitted =
                 of(image, queue, QueueSettingTable.SHARE_ISOLATION).equals("read_committed");
         boolean hasDelays = of(image, queue, QueueSettingTable.SHARE_DELAYS);
-        return new QueuePolicy(
+        return new QueueDeliverySettings(
                 new QueueScanSettings(
                         of(image, queue, QueueSettingTable.SHARE_ORDER).equals("key"),
                         hasDelays,
                         isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
                         hasDelays && image.supports(Feature.DELIVERY_TIME_FORMATS)),
-                new QueuePolicy.Retries(
+                new QueueDeliverySettings.Retries(
                         of(image, queue, QueueSettingTable.SHARE_ATTEMPTS),
                         of(image, queue, QueueSettingTable.SHARE_BACKOFF),
                         of(image, queue, QueueSettingTable.SHARE_BACKOFF_MAX)),

@@ -31,7 +31,7 @@ final class WaitingQueueWorkers {
 
     /** A waiting request. One for zero records only looks for partitions that have work. */
     private static final class PendingAcquire {
-        final QueueWorkerSession worker;
+        final BrokerQueueWorkerSessionRuntime worker;
         final QueueAcquireRequest demand;
         final CompletableFuture<List<QueueAcquireResult>> response;
         EventLoop.Timer timer;
@@ -40,7 +40,7 @@ final class WaitingQueueWorkers {
         boolean awaitsProof;
 
         PendingAcquire(
-                QueueWorkerSession worker,
+                BrokerQueueWorkerSessionRuntime worker,
                 QueueAcquireRequest demand,
                 CompletableFuture<List<QueueAcquireResult>> response) {
             this.worker = worker;
@@ -51,10 +51,10 @@ final class WaitingQueueWorkers {
 
     private final QueueScheduler queue;
     private final EventLoop loop;
-    private final Map<QueueWorkerSession, PendingAcquire> waits = new LinkedHashMap<>();
+    private final Map<BrokerQueueWorkerSessionRuntime, PendingAcquire> waits = new LinkedHashMap<>();
 
     /** The workers that were notified of work, and until when they are expected; the earliest first. */
-    private final LinkedHashMap<QueueWorkerSession, Long> notified = new LinkedHashMap<>();
+    private final LinkedHashMap<BrokerQueueWorkerSessionRuntime, Long> notified = new LinkedHashMap<>();
 
     /** The partitions that have nothing more to give in this round. */
     private final Set<PartitionId> exhausted = new HashSet<>();
@@ -70,7 +70,7 @@ final class WaitingQueueWorkers {
 
     /** The call is served in the next round, after those that wait already. */
     void add(
-            QueueWorkerSession worker,
+            BrokerQueueWorkerSessionRuntime worker,
             QueueAcquireRequest demand,
             CompletableFuture<List<QueueAcquireResult>> response) {
         end(worker);
@@ -78,7 +78,7 @@ final class WaitingQueueWorkers {
     }
 
     /** Ends the worker's call without records. */
-    void end(QueueWorkerSession worker) {
+    void end(BrokerQueueWorkerSessionRuntime worker) {
         notified.remove(worker);
         PendingAcquire wait = waits.remove(worker);
         if (wait == null) {

@@ -2,8 +2,8 @@ package io.lograft.broker.queue.service;
 
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.ErrorCode;
@@ -43,7 +43,7 @@ public interface QueueOperations {
     CompletableFuture<QueueAdminResult> restoreRedrive(String queue, PartitionId letters, DeadLetterPosition next);
 
     /** The queue's settings, with this broker's defaults. */
-    QueuePolicy policy(String queue);
+    QueueDeliverySettings policy(String queue);
 
     /** A group's value of any setting of queues, or else this broker's. */
     <T> T setting(String queue, Setting<T> setting);

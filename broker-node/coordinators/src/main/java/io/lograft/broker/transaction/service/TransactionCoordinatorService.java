@@ -6,7 +6,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionParticipant;
 import io.lograft.broker.participant.TransactionProtocolVersion;
@@ -49,7 +49,7 @@ public final class TransactionCoordinatorService {
     private final Supplier<ClusterImage> image;
 
     /** A transaction that is open in a partition. Its id is empty if no coordinator holds it, or none answered. */
-    public record OpenInPartition(ProducerStatus producer, Optional<String> transactionalId) {
+    public record OpenInPartition(PartitionProducerStatus producer, Optional<String> transactionalId) {
         public TransactionalProducerIdAndEpoch producerEpoch() {
             return new TransactionalProducerIdAndEpoch(producer.producerId(), producer.epoch());
         }
@@ -207,7 +207,7 @@ public final class TransactionCoordinatorService {
     }
 
     private CompletableFuture<TransactionReply> abortOpen(
-            ReplicaRuntime partition, TransactionalProducerIdAndEpoch producer, ProducerStatus open) {
+            ReplicaRuntime partition, TransactionalProducerIdAndEpoch producer, PartitionProducerStatus open) {
         if (open.epoch() != producer.epoch()) {
             return CompletableFuture.completedFuture(new Refused(
                     ErrorCode.PRODUCER_FENCED,
@@ -239,14 +239,14 @@ public final class TransactionCoordinatorService {
                 });
     }
 
-    private CompletableFuture<OpenInPartition> withId(PartitionId partition, ProducerStatus open) {
+    private CompletableFuture<OpenInPartition> withId(PartitionId partition, PartitionProducerStatus open) {
         return resolve(partition, open, false)
                 .thenApply(reply -> new OpenInPartition(
                         open, reply instanceof TransactionReply.Held(String id) ? Optional.of(id) : Optional.empty()));
     }
 
     private CompletableFuture<TransactionReply> resolve(
-            PartitionId partition, ProducerStatus open, boolean isAbortWanted) {
+            PartitionId partition, PartitionProducerStatus open, boolean isAbortWanted) {
         return coordinators.sendToCoordinator(new TransactionRequest.Resolve(
                 new TransactionalProducerIdAndEpoch(open.producerId(), open.epoch()),
                 new TransactionParticipant.Partition(partition),

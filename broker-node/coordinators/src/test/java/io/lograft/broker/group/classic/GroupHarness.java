@@ -2,6 +2,7 @@ package io.lograft.broker.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupKind;
@@ -11,7 +12,6 @@ import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -28,14 +28,15 @@ final class GroupHarness {
     static final String GROUP = "g";
     static final TopicId TOPIC = new TopicId(1, 1);
     static final PartitionId PARTITION = new PartitionId(TOPIC, 0);
-    static final GroupSettings SETTINGS = new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 100, 3_600_000);
+    static final GroupCoordinatorSettings SETTINGS =
+            new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 100, 3_600_000);
 
     private static final long WALL_MS = 1_000_000;
 
     private final List<GroupRecord> log = new ArrayList<>();
     private final Map<Long, GroupReply> replies = new HashMap<>();
     private final Map<Long, ClassicClient> senders = new HashMap<>();
-    private final GroupSettings settings;
+    private final GroupCoordinatorSettings settings;
     private Consumer<GroupEffect> observer = effect -> {};
     private GroupShard shard;
     private long nowMs;
@@ -46,7 +47,7 @@ final class GroupHarness {
         this(SETTINGS);
     }
 
-    GroupHarness(GroupSettings settings) {
+    GroupHarness(GroupCoordinatorSettings settings) {
         this.settings = settings;
         changeCoordinator();
     }

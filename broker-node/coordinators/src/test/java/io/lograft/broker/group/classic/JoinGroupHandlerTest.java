@@ -2,10 +2,10 @@ package io.lograft.broker.group.classic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply.Joined;
 import io.lograft.broker.group.GroupReply.JoinedMember;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,7 +48,8 @@ class JoinGroupHandlerTest {
 
     @Test
     void theWaitForOthersEndsThoughTheyKeepComing() {
-        GroupHarness large = new GroupHarness(new GroupSettings(1_000, 60_000, 10_000, 200, 50, 100, 100, 1));
+        GroupHarness large =
+                new GroupHarness(new GroupCoordinatorSettings(1_000, 60_000, 10_000, 200, 50, 100, 100, 1));
         ClassicClient first = large.client("first");
         first.timeouts = new GroupMemberTimeouts(10_000, 200);
         long join = first.join();
@@ -66,7 +67,8 @@ class JoinGroupHandlerTest {
 
     @Test
     void withoutADelayTheFirstMemberStartsAlone() {
-        GroupHarness eager = new GroupHarness(new GroupSettings(1_000, 60_000, 10_000, 30_000, 0, 4, 100, 1));
+        GroupHarness eager =
+                new GroupHarness(new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 0, 4, 100, 1));
         assertThat(eager.joined(eager.client("a").join()).generationId()).isEqualTo(1);
     }
 

@@ -1,6 +1,7 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
@@ -9,7 +10,6 @@ import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -24,7 +24,7 @@ final class Client {
     final String id;
     final String instanceId;
     private final Coordinator coordinator;
-    Subscription subscription;
+    GroupMemberSubscription subscription;
     GroupMemberTimeouts timeouts = new GroupMemberTimeouts(SESSION_MS, REBALANCE_MS);
     int epoch;
     TreeSet<PartitionId> owned = new TreeSet<>();
@@ -33,7 +33,7 @@ final class Client {
         this.coordinator = coordinator;
         this.id = id;
         this.instanceId = instanceId;
-        subscription = new Subscription("", topics, "");
+        subscription = new GroupMemberSubscription("", topics, "");
     }
 
     Client(Coordinator coordinator, String id, String... topics) {

@@ -1,12 +1,12 @@
 package io.lograft.broker.group.consumer;
 
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.GroupShard.Clocks;
 import io.lograft.model.PartitionId;
@@ -35,7 +35,7 @@ final class Coordinator {
     /** Another broker takes over: all it knows is the log. */
     void changeCoordinator() {
         shard = new GroupShard(
-                GroupSettings.DEFAULT,
+                GroupCoordinatorSettings.DEFAULT,
                 (id, kind) -> {
                     if (kind == GroupKind.CONSUMER) {
                         return new ConsumerGroup(id);

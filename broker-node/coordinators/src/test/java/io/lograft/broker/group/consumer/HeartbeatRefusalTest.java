@@ -2,13 +2,13 @@ package io.lograft.broker.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupCoordinatorSettings;
+import io.lograft.broker.group.GroupHeartbeatSizeValidator;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
-import io.lograft.broker.group.GroupMemberValidator;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
-import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,7 @@ class HeartbeatRefusalTest {
         return client.heartbeat(ConsumerHeartbeat.JOINING, Set.of(), 0);
     }
 
-    private ConsumerHeartbeat subscribing(Subscription subscription) {
+    private ConsumerHeartbeat subscribing(GroupMemberSubscription subscription) {
         one.subscription = subscription;
         return join(one);
     }
@@ -73,36 +73,43 @@ class HeartbeatRefusalTest {
 
     @Test
     void subscriptions() {
-        refused(subscribing(new Subscription("", List.of(""), "")), ErrorCode.INVALID_TOPIC_NAME, "0");
-        refused(subscribing(new Subscription("", List.of("x".repeat(250)), "")), ErrorCode.INVALID_TOPIC_NAME, "250");
-        refused(subscribing(new Subscription("best", List.of("a"), "")), ErrorCode.INVALID_REQUEST, "best", "uniform");
+        refused(subscribing(new GroupMemberSubscription("", List.of(""), "")), ErrorCode.INVALID_TOPIC_NAME, "0");
         refused(
-                subscribing(topics(GroupMemberValidator.TOPICS_MAX + 1, "")),
+                subscribing(new GroupMemberSubscription("", List.of("x".repeat(250)), "")),
+                ErrorCode.INVALID_TOPIC_NAME,
+                "250");
+        refused(
+                subscribing(new GroupMemberSubscription("best", List.of("a"), "")),
+                ErrorCode.INVALID_REQUEST,
+                "best",
+                "uniform");
+        refused(
+                subscribing(topics(GroupHeartbeatSizeValidator.TOPICS_MAX + 1, "")),
                 ErrorCode.INVALID_REQUEST,
                 "10001",
                 "10000");
         refused(
                 subscribing(topics(1_000, "x".repeat(200))),
                 ErrorCode.INVALID_REQUEST,
-                "" + GroupMemberValidator.TOPIC_CHARACTERS_MAX);
-        assertThat(coordinator.call(subscribing(topics(GroupMemberValidator.TOPICS_MAX, ""))))
+                "" + GroupHeartbeatSizeValidator.TOPIC_CHARACTERS_MAX);
+        assertThat(coordinator.call(subscribing(topics(GroupHeartbeatSizeValidator.TOPICS_MAX, ""))))
                 .isInstanceOf(Assigned.class);
     }
 
     /** Kafka's clients match patterns of Java themselves, and join before they have seen the topics. */
     @Test
     void aMemberMayJoinWithoutTopicsAndNameThemLater() {
-        assertThat(coordinator.call(subscribing(new Subscription("", List.of(), ""))))
+        assertThat(coordinator.call(subscribing(new GroupMemberSubscription("", List.of(), ""))))
                 .isInstanceOf(Assigned.class);
         one.join();
         assertThat(one.owned).isEmpty();
-        one.subscription = new Subscription("", List.of("a"), "");
+        one.subscription = new GroupMemberSubscription("", List.of("a"), "");
         one.settle();
         assertThat(one.owned).hasSize(4);
     }
 
-    private static Subscription topics(int count, String prefix) {
-        return new Subscription(
+    private static GroupMemberSubscription topics(int count, String prefix) {
+        return new GroupMemberSubscription(
                 "", IntStream.range(0, count).mapToObj(i -> prefix + i).toList(), "");
     }
 
@@ -117,7 +124,7 @@ class HeartbeatRefusalTest {
     }
 
     private ConsumerHeartbeat pattern(String pattern) {
-        return subscribing(new Subscription("", List.of(), pattern));
+        return subscribing(new GroupMemberSubscription("", List.of(), pattern));
     }
 
     @Test
@@ -132,7 +139,7 @@ class HeartbeatRefusalTest {
         refused(join(one), ErrorCode.INVALID_REQUEST, "-1");
         one.timeouts = new GroupMemberTimeouts(0, 0);
         one.join();
-        coordinator.pass(GroupSettings.DEFAULT.sessionMsDefault() - 1);
+        coordinator.pass(GroupCoordinatorSettings.DEFAULT.sessionMsDefault() - 1);
         assertThat(coordinator.describe().members()).hasSize(1);
         coordinator.pass(1);
         assertThat(coordinator.describe().members()).isEmpty();
@@ -140,7 +147,7 @@ class HeartbeatRefusalTest {
 
     @Test
     void oneMemberTooMany() {
-        int membersMax = GroupSettings.DEFAULT.membersMax();
+        int membersMax = GroupCoordinatorSettings.DEFAULT.membersMax();
         Client away = Client.withInstance(coordinator, "static", "i", "a").join();
         for (int i = 1; i < membersMax; i++) {
             new Client(coordinator, "n" + i, "a").join();

@@ -2,10 +2,10 @@ package io.lograft.broker.group.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -127,7 +127,7 @@ class StaticMemberTest {
         coordinator.topics(coordinator.topics().with("b", 2));
         one.leave(ConsumerHeartbeat.LEAVING_TEMPORARILY);
         Client back = Client.withInstance(coordinator, "m3", "i1");
-        back.subscription = new Subscription("", List.of("b"), "");
+        back.subscription = new GroupMemberSubscription("", List.of("b"), "");
         back.join();
         back.settle();
         assertThat(back.owned)

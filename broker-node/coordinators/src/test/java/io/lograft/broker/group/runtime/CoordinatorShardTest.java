@@ -7,13 +7,13 @@ import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.coordinator.CoordinatorLogAccess;
 import io.lograft.broker.coordinator.CoordinatorLoop;
-import io.lograft.broker.coordinator.CoordinatorPartition;
 import io.lograft.broker.coordinator.CoordinatorShard;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.host.BareHost;
 import io.lograft.broker.host.DirectoryReplicaHost;
@@ -116,11 +116,11 @@ final class CoordinatorShardTest {
         ReplicaRuntime partition = opened(OFFSETS);
         CoordinatorShard<GroupCoordinatorCore, GroupRequest, GroupReply> shard = new CoordinatorShard<>(
                 GroupCoordinatorCore.KIND,
-                CoordinatorPartition.of(partition),
+                CoordinatorLogAccess.of(partition),
                 CoordinatorLoop.of(groups, () -> true),
                 inbox -> new GroupCoordinatorCore(
                         new GroupShard(
-                                GroupSettings.DEFAULT,
+                                GroupCoordinatorSettings.DEFAULT,
                                 (groupId, kind) -> {
                                     throw new IllegalStateException("no member joins here");
                                 },

@@ -9,12 +9,12 @@ import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.broker.group.Subscription;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupLogKey;
@@ -53,7 +53,7 @@ final class GroupRecordCodecTest {
                         Optional.of(new GroupRecord.ConsumerMemberState(
                                 MEMBER,
                                 TIMEOUTS,
-                                new Subscription("uniform", List.of("b", "a"), "x.*"),
+                                new GroupMemberSubscription("uniform", List.of("b", "a"), "x.*"),
                                 6,
                                 1_000,
                                 holdings,
@@ -62,7 +62,14 @@ final class GroupRecordCodecTest {
                         "g",
                         "member-1",
                         Optional.of(new GroupRecord.ConsumerMemberState(
-                                MEMBER, TIMEOUTS, Subscription.NONE, 6, 1_000, holdings, false, classic.protocols()))),
+                                MEMBER,
+                                TIMEOUTS,
+                                GroupMemberSubscription.NONE,
+                                6,
+                                1_000,
+                                holdings,
+                                false,
+                                classic.protocols()))),
                 new GroupRecord.ClassicGroup(
                         "g",
                         new GroupRecord.ClassicGeneration(

@@ -3,11 +3,11 @@ package io.lograft.broker.group.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.coordinator.CoordinatorRecord;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupOffsetsSummary;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.OffsetCommitTransactionId;
 import io.lograft.metadata.command.BrokerAddress;
@@ -90,12 +90,12 @@ final class RestoredOffsetsTest {
     }
 
     private GroupCoordinatorTopicView topics() {
-        return new MetadataTopicCatalog(image, () -> image, (reader, topic) -> true);
+        return new GroupCoordinatorTopicSnapshot(image, () -> image, (reader, topic) -> true);
     }
 
     private void failOver() throws IOException {
         shard = new GroupShard(
-                new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, 3_600_000),
+                new GroupCoordinatorSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, 3_600_000),
                 (id, kind) -> {
                     throw new AssertionError("no member joins");
                 },

@@ -1,8 +1,8 @@
 package io.lograft.broker.group.runtime;
 
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
+import io.lograft.broker.coordinator.CoordinatorLogAccess;
 import io.lograft.broker.coordinator.CoordinatorLoop;
-import io.lograft.broker.coordinator.CoordinatorPartition;
 import io.lograft.broker.coordinator.CoordinatorShard;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupOverview;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public final class SimulatedShard {
 
     /** A simulated replica. */
-    public interface Replica extends CoordinatorPartition {}
+    public interface Replica extends CoordinatorLogAccess {}
 
     /** A loop in simulated time. */
     public interface Loop extends CoordinatorLoop {}

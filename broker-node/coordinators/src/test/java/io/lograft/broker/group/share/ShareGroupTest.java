@@ -2,11 +2,13 @@ package io.lograft.broker.group.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupEffect;
 import io.lograft.broker.group.GroupErrorReason;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
@@ -17,9 +19,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupRequest.ChangeShareGroup.Step;
 import io.lograft.broker.group.GroupRequest.ShareHeartbeat;
 import io.lograft.broker.group.GroupRequest.ShareLimits;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
-import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.metadata.command.Feature;
 import io.lograft.model.ErrorCode;
@@ -74,7 +74,7 @@ final class ShareGroupTest {
     @BeforeEach
     void load() {
         shard = new GroupShard(
-                GroupSettings.DEFAULT,
+                GroupCoordinatorSettings.DEFAULT,
                 (id, kind) -> kind == GroupKind.SHARE ? new ShareGroup(id) : new ConsumerGroup(id),
                 catalog,
                 name -> name);
@@ -171,7 +171,7 @@ final class ShareGroupTest {
                 identity("c"),
                 0,
                 new GroupMemberTimeouts(0, 0),
-                new Subscription("", List.of("a"), ""),
+                new GroupMemberSubscription("", List.of("a"), ""),
                 Set.of(),
                 0);
         change(Step.CREATE);

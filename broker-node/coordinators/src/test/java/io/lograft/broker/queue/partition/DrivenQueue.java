@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.queue.AcquireLimits;
 import io.lograft.broker.queue.QueueAdminResult;
 import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueLeaseGrant;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
 import io.lograft.broker.queue.QueuePartitionStatus;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
@@ -33,23 +33,23 @@ final class DrivenQueue {
 
     final MemoryQueueLog log = new MemoryQueueLog();
     final SortedMap<Long, ByteBuffer> pages = new TreeMap<>();
-    QueuePartition core;
+    QueuePartitionStateMachine core;
     long nowMs;
     long wallMs = START_MS;
     boolean isStoring = true;
-    private QueuePolicy policy;
+    private QueueDeliverySettings policy;
     private byte[] head;
 
-    DrivenQueue(QueuePolicy policy) {
+    DrivenQueue(QueueDeliverySettings policy) {
         this.policy = policy;
         head = QueueStateHeader.at(0, -1, policy.rules()).encode();
         failOver();
     }
 
-    static QueuePolicy policy(boolean isOrdered, int attemptsMax, long backoffMs, String deadLetterTopic) {
-        return new QueuePolicy(
+    static QueueDeliverySettings policy(boolean isOrdered, int attemptsMax, long backoffMs, String deadLetterTopic) {
+        return new QueueDeliverySettings(
                 new QueueScanSettings(isOrdered, true, Isolation.COMMITTED, true),
-                new QueuePolicy.Retries(attemptsMax, backoffMs, 4 * backoffMs),
+                new QueueDeliverySettings.Retries(attemptsMax, backoffMs, 4 * backoffMs),
                 LEASE_MS,
                 true,
                 2_000,
@@ -73,7 +73,7 @@ final class DrivenQueue {
         return new QueueLeaseHolder(member, QueueWorkerKind.NATIVE);
     }
 
-    void configure(QueuePolicy newer) {
+    void configure(QueueDeliverySettings newer) {
         policy = newer;
         core.configure(newer, Long.MAX_VALUE);
     }
@@ -159,7 +159,7 @@ final class DrivenQueue {
     }
 
     void failOver() {
-        core = new QueuePartition(log, policy, QueueStateHeader.decode(ByteBuffer.wrap(head)), pages);
+        core = new QueuePartitionStateMachine(log, policy, QueueStateHeader.decode(ByteBuffer.wrap(head)), pages);
     }
 
     int storedBytes() {

@@ -3,13 +3,13 @@ package io.lograft.broker.queue.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.queue.AcquireLimits;
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueKeyHasher;
 import io.lograft.broker.queue.QueueLeaseGrant;
 import io.lograft.broker.queue.QueueLeaseHolder;
 import io.lograft.broker.queue.QueueLeasedRange;
 import io.lograft.broker.queue.QueueOffsetRange;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueRecordDiagnosis;
 import io.lograft.broker.queue.QueueSettleResult;
 import io.lograft.broker.queue.QueueSettlement;
@@ -215,10 +215,10 @@ final class KeyOrderTest {
     }
 
     private static void runRandomly(Random random) {
-        QueuePolicy plain = DrivenQueue.policy(true, 10_000, 10, "");
+        QueueDeliverySettings plain = DrivenQueue.policy(true, 10_000, 10, "");
         int openMax = random.nextBoolean() ? 100 : 100_000;
         DrivenQueue queue = new DrivenQueue(
-                new QueuePolicy(plain.rules(), plain.retries(), plain.leaseMs(), true, 2_000, openMax, ""));
+                new QueueDeliverySettings(plain.rules(), plain.retries(), plain.leaseMs(), true, 2_000, openMax, ""));
         queue.isStoring = false;
         int keyCount = 1 + random.nextInt(12);
         List<String> keys = IntStream.range(0, 6_000)

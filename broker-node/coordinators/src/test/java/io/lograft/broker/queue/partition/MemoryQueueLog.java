@@ -1,6 +1,6 @@
 package io.lograft.broker.queue.partition;
 
-import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.model.Isolation;
 import io.lograft.model.OffsetGaps;
@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 /** A log in memory, which tests fill, compact and cut. */
 final class MemoryQueueLog implements QueuePartitionLogView {
     /** By last offset. */
-    private final NavigableMap<Long, QueueBatch> batches = new TreeMap<>();
+    private final NavigableMap<Long, QueueRecordBatchView> batches = new TreeMap<>();
 
     private OffsetGaps gaps = OffsetGaps.NONE;
 
@@ -52,7 +52,7 @@ final class MemoryQueueLog implements QueuePartitionLogView {
     }
 
     @Override
-    public Optional<QueueBatch> batchAt(long offset) {
+    public Optional<QueueRecordBatchView> batchAt(long offset) {
         return Optional.ofNullable(offset < startOffset || !isAtHand.test(offset) ? null : batches.ceilingEntry(offset))
                 .map(Map.Entry::getValue);
     }
@@ -64,12 +64,12 @@ final class MemoryQueueLog implements QueuePartitionLogView {
 
     void appendGap() {
         gaps = gaps.after(endOffset, 0, 1);
-        put(QueueBatch.of(RecordBatch.at(BatchRewriter.filler(endOffset, gaps.floor() - 1, 0), 0)));
+        put(QueueRecordBatchView.of(RecordBatch.at(BatchRewriter.filler(endOffset, gaps.floor() - 1, 0), 0)));
     }
 
     /** One batch with a record for each key; null stands for none. */
     void append(String... keys) {
-        put(QueueBatch.of(batch(keys, index -> List.of(), Compression.NONE)));
+        put(QueueRecordBatchView.of(batch(keys, index -> List.of(), Compression.NONE)));
     }
 
     void appendMany(int count, IntFunction<String> key) {
@@ -83,7 +83,7 @@ final class MemoryQueueLog implements QueuePartitionLogView {
     void appendDelayed(String key, String... deliverAt) {
         String[] keys = new String[deliverAt.length];
         Arrays.fill(keys, key);
-        put(QueueBatch.of(batch(
+        put(QueueRecordBatchView.of(batch(
                 keys,
                 index -> List.of(new RecordHeader(
                         QueueScanSettings.DELIVER_AT_HEADER, deliverAt[index].getBytes(StandardCharsets.UTF_8))),
@@ -91,11 +91,11 @@ final class MemoryQueueLog implements QueuePartitionLogView {
     }
 
     void appendCompressed(String... keys) {
-        put(QueueBatch.of(batch(keys, index -> List.of(), Compression.GZIP)));
+        put(QueueRecordBatchView.of(batch(keys, index -> List.of(), Compression.GZIP)));
     }
 
     void appendAborted(String... keys) {
-        put(QueueBatch.aborted(batch(keys, index -> List.of(), Compression.NONE)));
+        put(QueueRecordBatchView.aborted(batch(keys, index -> List.of(), Compression.NONE)));
     }
 
     void appendMarker() {
@@ -104,11 +104,12 @@ final class MemoryQueueLog implements QueuePartitionLogView {
         RecordBatch batch = RecordBatch.of(builder.build(BatchOptions.idempotent(Compression.NONE, 1, (short) 0, 0)
                 .withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE | BatchHeader.CONTROL_ATTRIBUTE)));
         batch.assign(endOffset, 0);
-        put(QueueBatch.of(batch));
+        put(QueueRecordBatchView.of(batch));
     }
 
     void appendEmpty(int offsetCount) {
-        put(QueueBatch.of(RecordBatch.at(BatchRewriter.filler(endOffset, endOffset + offsetCount - 1, 0), 0)));
+        put(QueueRecordBatchView.of(
+                RecordBatch.at(BatchRewriter.filler(endOffset, endOffset + offsetCount - 1, 0), 0)));
     }
 
     private RecordBatch batch(String[] keys, IntFunction<List<RecordHeader>> headers, Compression compression) {
@@ -122,7 +123,7 @@ final class MemoryQueueLog implements QueuePartitionLogView {
         return batch;
     }
 
-    private void put(QueueBatch batch) {
+    private void put(QueueRecordBatchView batch) {
         batches.put(batch.header().lastOffset(), batch);
         endOffset = Math.max(endOffset, batch.header().nextOffset());
     }
@@ -136,7 +137,7 @@ final class MemoryQueueLog implements QueuePartitionLogView {
                 rewriter.keep(cursor.record());
             }
         }
-        put(QueueBatch.of(RecordBatch.at(rewriter.finish(), 0)));
+        put(QueueRecordBatchView.of(RecordBatch.at(rewriter.finish(), 0)));
     }
 
     void truncateTo(long offset) {

@@ -2,9 +2,9 @@ package io.lograft.broker.queue.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.queue.QueueDeliverySettings;
 import io.lograft.broker.queue.QueueDeliveryTime;
 import io.lograft.broker.queue.QueueLeaseHolder;
-import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueScanSettings;
 import io.lograft.broker.queue.QueueSettlement;
 import io.lograft.testing.TestSize;
@@ -105,11 +105,11 @@ final class QueueDelaysTest {
 
     @Test
     void aRecordThatAnOlderLeaderCountedBehindItsKeyIsNotLostToANewFormOfTime() {
-        QueuePolicy now = DrivenQueue.policy(true, 100, 0, "");
+        QueueDeliverySettings now = DrivenQueue.policy(true, 100, 0, "");
         QueueScanSettings digitsOnly =
                 new QueueScanSettings(true, true, now.rules().isolation(), false);
-        DrivenQueue ordered = new DrivenQueue(
-                new QueuePolicy(digitsOnly, now.retries(), now.leaseMs(), true, now.leasesMax(), now.openMax(), ""));
+        DrivenQueue ordered = new DrivenQueue(new QueueDeliverySettings(
+                digitsOnly, now.retries(), now.leaseMs(), true, now.leasesMax(), now.openMax(), ""));
         ordered.log.appendDelayed(
                 "a", Collections.nCopies(200, "2023-11-14T22:23:20Z").toArray(String[]::new));
         ordered.settle(worker, QueueSettlement.Kind.ACCEPT, ordered.take(worker, 1));
@@ -152,7 +152,7 @@ final class QueueDelaysTest {
 
     @Test
     void pausesDoubleUpToTheirLimit() {
-        QueuePolicy.Retries retries = new QueuePolicy.Retries(100, 1_000, 5_000);
+        QueueDeliverySettings.Retries retries = new QueueDeliverySettings.Retries(100, 1_000, 5_000);
 
         assertThat(IntStream.of(1, 2, 3, 4, 99).mapToLong(retries::backoffAfterMs))
                 .containsExactly(1_000L, 2_000L, 4_000L, 5_000L, 5_000L);

@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.record.BatchRewriter;
 import io.lograft.record.RecordBatch;
 import org.junit.jupiter.api.Test;
@@ -11,14 +11,14 @@ final class QueueBatchCacheTest {
     private long sizeBytes;
     private final QueueBatchCache cache = new QueueBatchCache(change -> sizeBytes += change);
 
-    private static QueueBatch batch(long first, long last) {
-        return QueueBatch.of(RecordBatch.at(BatchRewriter.filler(first, last, 0), 0));
+    private static QueueRecordBatchView batch(long first, long last) {
+        return QueueRecordBatchView.of(RecordBatch.at(BatchRewriter.filler(first, last, 0), 0));
     }
 
     @Test
     void aBatchThatCompactionHasJoinedIsFoundBelowItsOlderParts() {
-        QueueBatch before = batch(0, 9);
-        QueueBatch joined = batch(10, 20);
+        QueueRecordBatchView before = batch(0, 9);
+        QueueRecordBatchView joined = batch(10, 20);
         cache.put(0, before);
         cache.put(14, batch(14, 15));
         assertThat(cache.find(12)).isEmpty();

@@ -59,7 +59,7 @@ public final class KerberosAcceptor {
         keytab = renewed;
     }
 
-    private List<ServicePrincipal> servicePrincipalsIn(Keytab keys) {
+    private List<KerberosServicePrincipal> servicePrincipalsIn(Keytab keys) {
         return keys.principals().stream()
                 .filter(principal -> principal.isOf(service))
                 .toList();
@@ -68,7 +68,7 @@ public final class KerberosAcceptor {
     /** The names for which tickets are accepted. */
     public List<String> principals() {
         return servicePrincipalsIn(keytab).stream()
-                .map(ServicePrincipal::toString)
+                .map(KerberosServicePrincipal::toString)
                 .toList();
     }
 
@@ -81,7 +81,7 @@ public final class KerberosAcceptor {
     public List<String> weakPrincipals() {
         Keytab keys = keytab;
         List<String> warnings = new ArrayList<>();
-        for (ServicePrincipal principal : servicePrincipalsIn(keys)) {
+        for (KerberosServicePrincipal principal : servicePrincipalsIn(keys)) {
             List<Optional<String>> weaknesses = keys.keysOf(principal).stream()
                     .map(key -> KerberosTicketFailure.weakness(key.cipher()))
                     .toList();

@@ -54,7 +54,7 @@ record KerberosTicketFailure(Cause cause, String reason) {
             String known = keytab.principals().stream()
                     .filter(principal -> principal.isOf(service))
                     .limit(PRINCIPALS_SHOWN_MAX)
-                    .map(ServicePrincipal::toString)
+                    .map(KerberosServicePrincipal::toString)
                     .collect(Collectors.joining(", "));
             return fault(
                     Cause.HOST_NAME,

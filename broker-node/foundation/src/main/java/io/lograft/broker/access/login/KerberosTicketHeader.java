@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param cipher the number of the encryption type
  * @param keyVersion 0 if the ticket names none
  */
-record KerberosTicketHeader(ServicePrincipal server, int cipher, int keyVersion) {
+record KerberosTicketHeader(KerberosServicePrincipal server, int cipher, int keyVersion) {
     /** The tags of DER, in a client's first message (RFC 4121) and the ticket within it (RFC 4120). */
     private static final int FIRST_MESSAGE = 0x60;
 
@@ -46,7 +46,7 @@ record KerberosTicketHeader(ServicePrincipal server, int cipher, int keyVersion)
             }
             ByteBuffer sealed = field(ticket, 3, SEQUENCE);
             return Optional.of(new KerberosTicketHeader(
-                    new ServicePrincipal(components, text(field(ticket, 1, TEXT))),
+                    new KerberosServicePrincipal(components, text(field(ticket, 1, TEXT))),
                     number(field(sealed, 0, INTEGER)),
                     optionalField(sealed, 1, INTEGER)
                             .map(KerberosTicketHeader::number)

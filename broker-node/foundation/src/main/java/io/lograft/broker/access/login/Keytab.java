@@ -19,7 +19,7 @@ public final class Keytab {
      *
      * @param cipher the number of its encryption type
      */
-    record Key(ServicePrincipal principal, int version, int cipher, ByteBuffer secret) {
+    record Key(KerberosServicePrincipal principal, int version, int cipher, ByteBuffer secret) {
         byte[] secretBytes() {
             byte[] bytes = new byte[secret.remaining()];
             secret.get(secret.position(), bytes);
@@ -72,7 +72,7 @@ public final class Keytab {
         byte[] secret = counted(entry);
         int longVersion = entry.remaining() >= Integer.BYTES ? entry.getInt() : 0;
         return new Key(
-                new ServicePrincipal(components, realm),
+                new KerberosServicePrincipal(components, realm),
                 longVersion == 0 ? shortVersion : longVersion,
                 cipher,
                 ByteBuffer.wrap(secret));
@@ -84,12 +84,12 @@ public final class Keytab {
         return bytes;
     }
 
-    List<ServicePrincipal> principals() {
+    List<KerberosServicePrincipal> principals() {
         return keys.stream().map(Key::principal).distinct().toList();
     }
 
     /** Active Directory ignores the case of names, and issues a ticket for the name as the client wrote it. */
-    List<Key> keysOf(ServicePrincipal principal) {
+    List<Key> keysOf(KerberosServicePrincipal principal) {
         return keys.stream()
                 .filter(key -> key.principal().toString().equalsIgnoreCase(principal.toString()))
                 .toList();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The two binary formats that the broker reads itself. */
 class KerberosFormatsTest {
-    private static final ServicePrincipal KAFKA = new ServicePrincipal(List.of("kafka", "h"), "R");
+    private static final KerberosServicePrincipal KAFKA = new KerberosServicePrincipal(List.of("kafka", "h"), "R");
 
     /** A hole of two bytes, and a key of kafka/h@R whose version 300 does not fit the short field. */
     private static final byte[] KEYTAB = hex("0502 fffffffe 0000 00000022 0002 000152 00056b61666b61 000168 00000001"

@@ -18,8 +18,8 @@ class KerberosTicketFailureTest {
         return new Keytab.Key(principal(name), version, cipher, ByteBuffer.allocate(32));
     }
 
-    private static ServicePrincipal principal(String name) {
-        return new ServicePrincipal(List.of(name.split("/", -1)), "SHOP");
+    private static KerberosServicePrincipal principal(String name) {
+        return new KerberosServicePrincipal(List.of(name.split("/", -1)), "SHOP");
     }
 
     @ParameterizedTest

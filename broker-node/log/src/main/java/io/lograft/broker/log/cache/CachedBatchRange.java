@@ -3,7 +3,7 @@ package io.lograft.broker.log.cache;
 import java.nio.ByteBuffer;
 
 /**
- * One or more consecutive, verified batches of a log, as the {@link ReadCache} holds them.
+ * One or more consecutive, verified batches of a log, as the {@link SegmentReadCache} holds them.
  *
  * @param bytes shared by all readers, which must change neither its content nor its position
  */

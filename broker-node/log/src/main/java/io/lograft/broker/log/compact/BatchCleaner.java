@@ -1,6 +1,6 @@
 package io.lograft.broker.log.compact;
 
-import io.lograft.broker.log.config.BatchRewriteLimit;
+import io.lograft.broker.log.config.BatchRewriteSizeLimit;
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
@@ -119,7 +119,7 @@ public final class BatchCleaner {
         boolean hasTombstones = false;
         long goneBelow = 0;
         RecordCursor records =
-                RecordBatch.at(bytes, bytes.position()).records(BatchRewriteLimit.DECOMPRESSED_BYTES_MAX);
+                RecordBatch.at(bytes, bytes.position()).records(BatchRewriteSizeLimit.DECOMPRESSED_BYTES_MAX);
         while (records.advance()) {
             DecodedRecord record = records.record();
             if (isNewest(record)) {

@@ -2,7 +2,7 @@ package io.lograft.broker.log.retention;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import java.util.List;
 
 /**
@@ -24,7 +24,7 @@ public record LogSnapshotForUpload(
         long compactionReach,
         long wantedStartOffset,
         CleanupConfig cleanup,
-        TierConfig tier,
+        TopicTieredStorageConfig tier,
         boolean isClockSound,
         long heldFrom) {
 

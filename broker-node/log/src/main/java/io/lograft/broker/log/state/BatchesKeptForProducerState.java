@@ -32,7 +32,7 @@ public final class BatchesKeptForProducerState {
                 .sorted()
                 .toArray();
         List<CachedProducerState> marked = producers.stream()
-                .filter(producer -> producer.markerNumber != ProducerStatus.NONE)
+                .filter(producer -> producer.markerNumber != PartitionProducerStatus.NONE)
                 .sorted(Comparator.comparingLong(producer -> producer.id))
                 .toList();
         producersWithMarker = marked.stream().mapToLong(producer -> producer.id).toArray();

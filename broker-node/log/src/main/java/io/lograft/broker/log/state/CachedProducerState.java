@@ -1,6 +1,6 @@
 package io.lograft.broker.log.state;
 
-import static io.lograft.broker.log.state.ProducerStatus.NONE;
+import static io.lograft.broker.log.state.PartitionProducerStatus.NONE;
 
 import io.lograft.broker.log.state.ProducerStates.Entry;
 import io.lograft.record.NamedProducerId;
@@ -9,8 +9,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The mutable state of one producer in a partition's {@link ProducerStates}. {@link ProducerStatus} describes the
- * fields.
+ * The mutable state of one producer in a partition's {@link ProducerStates}. {@link PartitionProducerStatus} describes
+ * the fields.
  */
 final class CachedProducerState {
     final long id;
@@ -83,8 +83,8 @@ final class CachedProducerState {
         }
     }
 
-    ProducerStatus status() {
+    PartitionProducerStatus status() {
         int lastSequence = batches.isEmpty() ? NONE : batches.getLast().lastSequence();
-        return new ProducerStatus(id, epoch, lastSequence, timestampMs, markerNumber, openOffset, openedMs);
+        return new PartitionProducerStatus(id, epoch, lastSequence, timestampMs, markerNumber, openOffset, openedMs);
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.broker.log.state;
 
-import static io.lograft.broker.log.state.ProducerStatus.NONE;
+import static io.lograft.broker.log.state.PartitionProducerStatus.NONE;
 
 import io.lograft.model.ErrorCode;
 import io.lograft.record.BatchHeader;
@@ -51,8 +51,8 @@ public final class ProducerStates {
      * @param namedFirst the whole sequence of the first record of a producer with a name, whose sequences may leave
      *     some out: then it is below {@code firstSequence}. The log does not tell it, so a replica that did not append
      *     the batch as leader, or was started since, has {@link #FIRST_UNKNOWN}
-     * @param markerNumber in a snapshot, see {@link ProducerStatus}
-     * @param openOffset in a snapshot, see {@link ProducerStatus}
+     * @param markerNumber in a snapshot, see {@link PartitionProducerStatus}
+     * @param openOffset in a snapshot, see {@link PartitionProducerStatus}
      */
     public record Entry(
             long producerId,
@@ -400,17 +400,17 @@ public final class ProducerStates {
         return Optional.ofNullable(producers.get(producerId)).map(producer -> producer.batches.peekLast());
     }
 
-    public ProducerStatus status(long producerId) {
+    public PartitionProducerStatus status(long producerId) {
         CachedProducerState producer = producers.get(producerId);
-        return producer == null ? ProducerStatus.unknown(producerId) : producer.status();
+        return producer == null ? PartitionProducerStatus.unknown(producerId) : producer.status();
     }
 
-    public List<ProducerStatus> statuses() {
+    public List<PartitionProducerStatus> statuses() {
         return producers.values().stream().map(CachedProducerState::status).toList();
     }
 
     /** The producers with an open transaction, the oldest transaction first. */
-    public List<ProducerStatus> openTransactions() {
+    public List<PartitionProducerStatus> openTransactions() {
         return hasTransactions
                 ? unstable.open().stream().map(CachedProducerState::status).toList()
                 : List.of();

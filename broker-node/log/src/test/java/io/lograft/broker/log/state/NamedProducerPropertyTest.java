@@ -2,7 +2,6 @@ package io.lograft.broker.log.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.NamedProducerFailureTracker;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
@@ -11,6 +10,7 @@ import io.lograft.client.core.produce.PartitionSenderEffect;
 import io.lograft.client.core.produce.PartitionSenderEvent;
 import io.lograft.client.core.produce.ProducedRecordCallback;
 import io.lograft.client.core.produce.ProducerBatch;
+import io.lograft.client.core.produce.ProducerBatchAck;
 import io.lograft.client.core.produce.ProducerBatchSource;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -79,7 +79,7 @@ final class NamedProducerPropertyTest {
         private int committed;
 
         /** An answer that waits until the log is committed up to an offset. */
-        private record Waiting(Session session, ProducerBatch batch, BatchAck ack, long lastOffset) {}
+        private record Waiting(Session session, ProducerBatch batch, ProducerBatchAck ack, long lastOffset) {}
 
         /** A batch as it is on its way, with what is said beside it. */
         private record Copy(ByteBuffer bytes, SentSequences sent) {
@@ -169,7 +169,7 @@ final class NamedProducerPropertyTest {
 
         private void wait(Session session, ProducerBatch batch, long base, long last, boolean isDuplicate) {
             if (session != null) {
-                BatchAck ack = new BatchAck(PARTITION, base, 0, -1, 1, 1, isDuplicate);
+                ProducerBatchAck ack = new ProducerBatchAck(PARTITION, base, 0, -1, 1, 1, isDuplicate);
                 waiting.add(new Waiting(session, batch, ack, last));
                 commit(0);
             }
@@ -329,7 +329,7 @@ final class NamedProducerPropertyTest {
             on(new PartitionSenderEvent.StreamBroken(1, new Failure(ErrorCode.UNAVAILABLE, "the stream broke")));
         }
 
-        void acknowledged(ProducerBatch batch, BatchAck ack) {
+        void acknowledged(ProducerBatch batch, ProducerBatchAck ack) {
             on(new PartitionSenderEvent.Acknowledged(batch, ack));
         }
 
@@ -367,7 +367,7 @@ final class NamedProducerPropertyTest {
         }
 
         @Override
-        public void acknowledged(BatchAck ack, int place) {
+        public void acknowledged(ProducerBatchAck ack, int place) {
             List<Long> certain = world.log.subList(0, world.committed);
             assertThat(certain).contains(sequence());
             if (ack.baseOffset() >= 0) {

@@ -82,8 +82,9 @@ final class TransactionalProducerStatesTest {
         ProducerStates restored =
                 ProducerStates.of(ProducerSnapshotCodec.decode(ProducerSnapshotCodec.encode(states.entries()))
                         .orElseThrow());
-        assertThat(restored.status(1)).isEqualTo(new ProducerStatus(1, (short) 4, -1, 10, 6, -1, -1));
-        assertThat(restored.openTransactions()).containsExactly(new ProducerStatus(ID, (short) 0, 2, 40, 2, 3, 30));
+        assertThat(restored.status(1)).isEqualTo(new PartitionProducerStatus(1, (short) 4, -1, 10, 6, -1, -1));
+        assertThat(restored.openTransactions())
+                .containsExactly(new PartitionProducerStatus(ID, (short) 0, 2, 40, 2, 3, 30));
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.log.LogReadResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.LogReadSizeLimit;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.mirror.MirrorLocalLogTail;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -88,9 +88,9 @@ record MirrorLocalLog(ReplicaRuntime replica, ReplicaReadBounds view) {
 
     private List<RecordBatch> read(FetchBatchSource source, long offset, int bytesMax) {
         List<RecordBatch> batches = new ArrayList<>();
-        ReadLimit limit = new ReadLimit(bytesMax, Integer.MAX_VALUE);
+        LogReadSizeLimit limit = new LogReadSizeLimit(bytesMax, Integer.MAX_VALUE);
         try {
-            if (source.read(replica, offset, limit, view.highWatermark(), ReadCache.unshared())
+            if (source.read(replica, offset, limit, view.highWatermark(), SegmentReadCache.unshared())
                     instanceof LogReadResult.Batches read) {
                 for (ByteBuffer slice : read.slices()) {
                     for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {

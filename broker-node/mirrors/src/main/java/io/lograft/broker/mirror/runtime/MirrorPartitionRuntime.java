@@ -258,7 +258,7 @@ final class MirrorPartitionRuntime {
                 core.lastError().isEmpty() ? MirrorPartitionReport.MIRRORING : MirrorPartitionReport.WAITING;
             case FAILED -> MirrorPartitionReport.FAILED;
         };
-        return MirrorStatusMessages.status(key.name(), state)
+        return MirrorPartitionStatusProtos.status(key.name(), state)
                 .setEndOffset(log.map(own -> own.view().highWatermark()).orElse(-1L))
                 .setSourceEndOffset(core.lag().sourceEndOffset())
                 .setLagMs(core.lag()

@@ -6,7 +6,7 @@ import io.lograft.broker.mirror.MirrorChangeOverEvent.Access;
 import io.lograft.broker.mirror.MirrorFailures;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.service.MirrorLinkSettings;
+import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.setting.TopicSettingTable;
@@ -79,7 +79,7 @@ record MirrorSourceTopicAdmin(Mirror mirror, SourceClusterClient source, Collect
         if (!settings.refusal().isEmpty()) {
             return Access.UNKNOWN;
         }
-        boolean isMirrored = MirrorLinkSettings.parse(TopicLink.Origin.NO_ID, settings.values())
+        boolean isMirrored = MirrorStateAsTopicSettings.parse(TopicLink.Origin.NO_ID, settings.values())
                 .filter(TopicLink::isReadOnly)
                 .isPresent();
         if (isMirrored || !settings.values().containsKey(READ_ONLY)) {

@@ -53,7 +53,8 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
                 byBroker.put(
                         broker.getKey().value(),
                         report.getPartitionsList().stream()
-                                .collect(Collectors.toMap(MirrorStatusMessages::partition, Function.identity())));
+                                .collect(
+                                        Collectors.toMap(MirrorPartitionStatusProtos::partition, Function.identity())));
                 syncStatus.mergeFrom(report.getUpkeep());
                 isCurrent &= report.getMetadataIndex() >= image.index();
             } catch (RequestFailedException silent) {
@@ -74,16 +75,16 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
                 }
             }
         }
-        partitions.sort(Comparator.comparing(MirrorStatusMessages::partition));
+        partitions.sort(Comparator.comparing(MirrorPartitionStatusProtos::partition));
         return new MirrorStatusSnapshot(partitions, syncStatus.build(), isCurrent);
     }
 
     private static CopyStatus status(TopicLink link, TopicPartition name, Optional<CopyStatus> reported) {
         CopyStatus.Builder status = link.isReadOnly()
                 ? reported.map(CopyStatus::toBuilder)
-                        .orElseGet(() -> MirrorStatusMessages.status(name, MirrorPartitionReport.UNKNOWN)
+                        .orElseGet(() -> MirrorPartitionStatusProtos.status(name, MirrorPartitionReport.UNKNOWN)
                                 .setNote("no leader has reported on it"))
-                : MirrorStatusMessages.status(name, link.state().word())
+                : MirrorPartitionStatusProtos.status(name, link.state().word())
                         .setEndOffset(link.endOffsets().get(name.partition()));
         String failure = link.findings().failures().get(name.partition());
         TopicLink.Gap gap = link.findings().gaps().get(name.partition());
@@ -103,7 +104,7 @@ record MirrorStatusSnapshot(List<CopyStatus> partitions, UpkeepStatus syncStatus
     List<MirrorPartitionReport> copies() {
         return partitions.stream()
                 .map(copy -> new MirrorPartitionReport(
-                        MirrorStatusMessages.partition(copy),
+                        MirrorPartitionStatusProtos.partition(copy),
                         copy.getState(),
                         copy.getEndOffset(),
                         copy.getSourceEndOffset(),

@@ -6,7 +6,7 @@ import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.MirroredTopicConfig;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.service.MirrorLinkSettings;
+import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
@@ -62,9 +62,11 @@ final class MirrorTopicSync {
         ClusterImage image = context.image();
         for (String name : settings.keySet()) {
             SourceClusterMetadata.Topic topic = view.topics().get(name);
-            Optional<TopicLink> link =
-                    MirrorLinkSettings.parse(topic.id(), settings.get(name).values());
-            gaps.put(name, MirrorLinkSettings.parseGaps(settings.get(name).values()));
+            Optional<TopicLink> link = MirrorStateAsTopicSettings.parse(
+                    topic.id(), settings.get(name).values());
+            gaps.put(
+                    name,
+                    MirrorStateAsTopicSettings.parseGaps(settings.get(name).values()));
             plans.put(
                     name,
                     MirrorTopicPlan.of(

@@ -9,7 +9,7 @@ import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.mirror.MirrorTopicPlan;
 import io.lograft.broker.mirror.SourceClusterClient;
 import io.lograft.broker.mirror.SourceClusterMetadata;
-import io.lograft.broker.service.MirrorLinkSettings;
+import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataVersion;
@@ -129,7 +129,7 @@ final class MirrorTopicSyncTest {
                 .join();
         end(3, 4);
         // The source shows its link as this cluster does.
-        settings.putAll(MirrorLinkSettings.of(metadata.image(), orders()));
+        settings.putAll(MirrorStateAsTopicSettings.of(metadata.image(), orders()));
         sourceHasMirrored("failed-over", "8,9");
 
         assertThat(keptOffsets()).containsExactly(8L, 0L);
@@ -141,7 +141,7 @@ final class MirrorTopicSyncTest {
                 .change(new MirrorChange.CaughtUp(orders(), new TreeMap<>(Map.of(0, 1_000L, 1, 2_000L))))
                 .join();
         end(3, 4);
-        settings.putAll(MirrorLinkSettings.of(metadata.image(), orders()));
+        settings.putAll(MirrorStateAsTopicSettings.of(metadata.image(), orders()));
         sourceHasMirrored("promoted", "8,9");
         assertThat(((MirrorTopicPlan.Reverse) plan()).mayMissTombstones()).isFalse();
 
@@ -159,7 +159,8 @@ final class MirrorTopicSyncTest {
 
         assertThat(sync(FIRST).apply().join()).isEmpty();
 
-        assertThat(MirrorLinkSettings.of(metadata.image(), orders())).containsEntry("offset.gaps", "5,2000000000;");
+        assertThat(MirrorStateAsTopicSettings.of(metadata.image(), orders()))
+                .containsEntry("offset.gaps", "5,2000000000;");
     }
 
     private void sourceHasMirrored(String state, String endOffsets) {

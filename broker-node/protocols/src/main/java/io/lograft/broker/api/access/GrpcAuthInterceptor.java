@@ -22,7 +22,7 @@ import io.lograft.broker.service.LeaderReadinessGate;
 import io.lograft.broker.transport.ConnectionPermit;
 import io.lograft.broker.transport.GrpcCallMemoryLimiter;
 import io.lograft.broker.transport.ProxiedClientAddresses;
-import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.model.ErrorCode;
@@ -178,7 +178,7 @@ public final class GrpcAuthInterceptor extends ServerTransportFilter implements 
                     boolean isCharged =
                             headers.containsKey(CallHeaders.ON_BEHALF_OF) && headers.containsKey(CallHeaders.CHARGED);
                     String clientId = Objects.toString(headers.get(CallHeaders.CLIENT_ID), "");
-                    ClientMeter meter = usage.identified(identity, clientId, headers, peer.meters());
+                    ClientConnectionUsageMeter meter = usage.identified(identity, clientId, headers, peer.meters());
                     gated.start(
                             new Caller(authorizer, identity, clientId, method.getBareMethodName(), isCharged, meter),
                             () -> next.startCall(gated, headers));

@@ -7,7 +7,7 @@ import io.grpc.Status;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.access.CallerIdentity;
 import io.lograft.broker.transport.GrpcRelayHandlerRegistry;
-import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientSoftware;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
@@ -30,7 +30,7 @@ final class GrpcCallMetrics {
     /** Null while the call does not count. */
     private volatile RequestMeters.Kind kind;
 
-    private volatile ClientMeter meter = ClientMeter.UNCOUNTED;
+    private volatile ClientConnectionUsageMeter meter = ClientConnectionUsageMeter.UNCOUNTED;
     private volatile boolean isIdentified;
 
     /** Null unless a broker makes the call for a client. */
@@ -44,7 +44,7 @@ final class GrpcCallMetrics {
     }
 
     /** Attributes the call to its authenticated caller, and returns that client's meter. */
-    synchronized ClientMeter identified(
+    synchronized ClientConnectionUsageMeter identified(
             CallerIdentity who, String clientId, Metadata headers, ConnectionMeters connection) {
         isIdentified = true;
         boolean isOnBehalf = headers.containsKey(CallHeaders.ON_BEHALF_OF);

@@ -3,7 +3,7 @@ package io.lograft.broker.api.admin;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.GrpcItemFailureBuilder;
-import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.quorum.QuorumAdminGrpcHandler;
 import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.MetadataCommandSubmitter;
@@ -93,7 +93,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private final ClusterState state;
     private final MetadataCommandSubmitter controller;
     private final TopicAdminService changes;
-    private final QuorumAdmin quorum;
+    private final QuorumAdminGrpcHandler quorum;
     private final Leadership leadership;
     private final Assignment assignment;
     private final Deletion deletion;
@@ -112,7 +112,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             ClusterState state,
             MetadataCommandSubmitter controller,
             TopicAdminService changes,
-            QuorumAdmin quorum,
+            QuorumAdminGrpcHandler quorum,
             Leadership leadership,
             Assignment assignment,
             Deletion deletion) {

@@ -1,7 +1,7 @@
 package io.lograft.broker.api.fetch;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.replica.transport.BatchByteStrings;
+import io.lograft.broker.replica.transport.BatchByteStringWrapper;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,7 +26,7 @@ final class BatchHeapCopier {
      */
     static ByteString of(List<ByteBuffer> slices, int reusedBytesMin) {
         if (slices.stream().noneMatch(ByteBuffer::isDirect)) {
-            return BatchByteStrings.of(slices);
+            return BatchByteStringWrapper.of(slices);
         }
         int sizeBytes = slices.stream().mapToInt(ByteBuffer::remaining).sum();
         boolean isReused = sizeBytes >= reusedBytesMin && sizeBytes <= REUSED_BYTES_MAX;

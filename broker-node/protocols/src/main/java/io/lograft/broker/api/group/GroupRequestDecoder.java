@@ -1,10 +1,10 @@
 package io.lograft.broker.api.group;
 
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.OpaqueBytes;
-import io.lograft.broker.group.Subscription;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -43,7 +43,7 @@ public final class GroupRequestDecoder {
                 identity(message.getMemberId(), message.getGroupInstanceId(), message.getClientId(), clientHost),
                 message.getMemberEpoch(),
                 new GroupMemberTimeouts(message.getSessionTimeoutMs(), message.getRebalanceTimeoutMs()),
-                new Subscription(
+                new GroupMemberSubscription(
                         message.getAssignor(),
                         message.getTopicsList(),
                         message.getTopicPattern(),

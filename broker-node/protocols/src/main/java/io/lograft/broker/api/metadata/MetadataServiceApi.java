@@ -44,14 +44,14 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
     private static final int EXAMPLES_MAX = 10;
 
     private final ClusterState state;
-    private final MetadataWatches watches;
-    private final PartitionOffsetSource offsets;
+    private final MetadataWatchRegistry watches;
+    private final LocalPartitionOffsetLookup offsets;
     private final ReplicaLogStateCollector logStates;
 
     public MetadataServiceApi(
             ClusterState state,
-            MetadataWatches watches,
-            PartitionOffsetSource offsets,
+            MetadataWatchRegistry watches,
+            LocalPartitionOffsetLookup offsets,
             ReplicaLogStateCollector logStates) {
         this.state = state;
         this.watches = watches;
@@ -69,10 +69,10 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                 .setControllerId(state.controller().map(BrokerId::value).orElse(-1))
                 .setMetadataVersion(image.metadataVersion())
                 .setMetadataIndex(image.index())
-                .addAllVoters(GrpcMetadataEncoder.numbers(state.voters()))
+                .addAllVoters(ClusterMetadataProtoEncoder.numbers(state.voters()))
                 .setWantedVoterCount(shortage.wantedCount())
-                .addAllMissingVoters(GrpcMetadataEncoder.numbers(shortage.missing()))
-                .addAllUnreachableLeaders(GrpcMetadataEncoder.numbers(KafkaUnreachableLeaderFinder.of(image)))
+                .addAllMissingVoters(ClusterMetadataProtoEncoder.numbers(shortage.missing()))
+                .addAllUnreachableLeaders(ClusterMetadataProtoEncoder.numbers(KafkaUnreachableLeaderFinder.of(image)))
                 .setAwaitsResume(MetadataImageRestorer.awaitsResume(image))
                 .setTopicCount(image.topicCount())
                 .setPartitionCount(image.partitionCount())
@@ -91,7 +91,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
             }
         }
         for (BrokerImage broker : image.brokers().values()) {
-            response.addBrokers(GrpcMetadataEncoder.broker(broker, state)
+            response.addBrokers(ClusterMetadataProtoEncoder.broker(broker, state)
                     .addAllKafkaAddresses(broker.kafkaAddresses().stream()
                             .map(address -> AddressText.of(address.host(), address.port()))
                             .toList())
@@ -124,8 +124,8 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
         image.topicIdsByName()
                 .values()
-                .forEach(id ->
-                        image.topic(id).ifPresent(topic -> response.addTopics(GrpcMetadataEncoder.summary(topic))));
+                .forEach(id -> image.topic(id)
+                        .ifPresent(topic -> response.addTopics(ClusterMetadataProtoEncoder.summary(topic))));
         GrpcUnaryResponder.respond(client, response.build());
     }
 
@@ -140,8 +140,8 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         List<TopicDescription> topics = new ArrayList<>();
         for (String name : names) {
             topics.add(image.topic(name)
-                    .map(topic -> GrpcMetadataEncoder.topic(topic).build())
-                    .orElseGet(() -> GrpcMetadataEncoder.unknownTopic(name)));
+                    .map(topic -> ClusterMetadataProtoEncoder.topic(topic).build())
+                    .orElseGet(() -> ClusterMetadataProtoEncoder.unknownTopic(name)));
         }
         if (!request.getIncludeLogState()) {
             respond(client, topics);

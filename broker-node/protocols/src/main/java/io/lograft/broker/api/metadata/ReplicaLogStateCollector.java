@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 public final class ReplicaLogStateCollector {
 
     private final BrokerId self;
-    private final PartitionOffsetSource local;
+    private final LocalPartitionOffsetLookup local;
     private final PeerCalls peers;
 
-    public ReplicaLogStateCollector(BrokerId self, PartitionOffsetSource local, PeerCalls peers) {
+    public ReplicaLogStateCollector(BrokerId self, LocalPartitionOffsetLookup local, PeerCalls peers) {
         this.self = self;
         this.local = local;
         this.peers = peers;

@@ -3,7 +3,7 @@ package io.lograft.broker.api.offsets;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.BrokerClusterView;
 import io.lograft.broker.api.GrpcItemFailureBuilder;
-import io.lograft.broker.api.metadata.PartitionOffsetSource;
+import io.lograft.broker.api.metadata.LocalPartitionOffsetLookup;
 import io.lograft.broker.service.LocalReplicaDescriber;
 import io.lograft.broker.service.offset.LeaderOffsetLookup;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * Serves the queries of the gRPC {@code ListOffsets} call from this broker's leaders, and reports the state of local
  * logs. Thread-safe.
  */
-public final class GrpcListOffsetsHandler implements PartitionOffsetSource {
+public final class GrpcListOffsetsHandler implements LocalPartitionOffsetLookup {
     private final LocalReplicaDescriber replicas;
     private final BrokerClusterView cluster;
     private final LeaderOffsetLookup offsets;

@@ -1,6 +1,6 @@
 package io.lograft.broker.api.operations;
 
-import io.lograft.broker.api.metadata.PartitionOffsetSource;
+import io.lograft.broker.api.metadata.LocalPartitionOffsetLookup;
 import io.lograft.broker.monitoring.GroupLagCalculator;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.PeerCalls;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Fetches from partition leaders the offsets and record ages from which consumer lag is computed. Queries all leaders
  * in parallel, each in chunks. Blocking and thread-safe.
  */
-public record LagOffsetFetcher(ClusterState state, PartitionOffsetSource local, PeerCalls peers)
+public record LagOffsetFetcher(ClusterState state, LocalPartitionOffsetLookup local, PeerCalls peers)
         implements GroupLagCalculator.Leaders {
     private static final Logger LOG = LoggerFactory.getLogger(LagOffsetFetcher.class);
     /** Queries share the leader's loops with records, and must not fill their mailboxes. */

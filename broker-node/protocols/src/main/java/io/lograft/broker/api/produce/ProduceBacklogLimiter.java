@@ -10,7 +10,8 @@ import io.lograft.broker.concurrent.FifoByteBudget;
  *
  * <p>Followers must replicate what a leader appends within the allowed replica lag time. So only a small backlog of
  * batches is admitted for appending. Further requests wait in a longer queue, and are rejected when that queue is full
- * too. {@link StalledPartitionTracker} takes the batches of stalled partitions out of the backlog early. Thread-safe.
+ * too. {@link StalledProducePartitionTracker} takes the batches of stalled partitions out of the backlog early.
+ * Thread-safe.
  */
 public final class ProduceBacklogLimiter {
     /**
@@ -40,7 +41,7 @@ public final class ProduceBacklogLimiter {
     private final FifoByteBudget mainBudget;
     private final FifoByteBudget smallStreamBudget;
     private final FifoByteBudget queue;
-    private final StalledPartitionTracker stalled;
+    private final StalledProducePartitionTracker stalled;
 
     public ProduceBacklogLimiter(long streamBytesMax, long heapBytesMax) {
         // A single stream may fill only half of the budget.
@@ -52,7 +53,7 @@ public final class ProduceBacklogLimiter {
         this.smallStreamBudget = new FifoByteBudget(2 * this.streamBytesMax / MAIN_TO_SMALL_RATIO);
         long queueBytesMax = MemoryBudgetCategory.PRODUCE_WAITING.bytesOf(heapBytesMax);
         this.queue = new FifoByteBudget(queueBytesMax);
-        this.stalled = new StalledPartitionTracker(queue, Math.min(2 * this.streamBytesMax, queueBytesMax / 2));
+        this.stalled = new StalledProducePartitionTracker(queue, Math.min(2 * this.streamBytesMax, queueBytesMax / 2));
     }
 
     /** Starts checking for stalled partitions periodically. The loop must never block on a disk. */
@@ -60,7 +61,7 @@ public final class ProduceBacklogLimiter {
         loop.scheduleEvery(STALL_CHECK_INTERVAL_MS, stalled::tick);
     }
 
-    StalledPartitionTracker stalled() {
+    StalledProducePartitionTracker stalled() {
         return stalled;
     }
 

@@ -47,7 +47,7 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
 
     @Override
     public StreamObserver<ProduceRequest> produce(StreamObserver<ProduceResponse> responses) {
-        return new ProduceSession(
+        return new GrpcProduceStreamHandler(
                 (ServerCallStreamObserver<ProduceResponse>) responses, environment, sessionCount.getAndIncrement());
     }
 

@@ -61,7 +61,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     private final ShareGroupService groups;
     private final QueueOperations queues;
     private final QueueSettingsView settingsView;
-    private final QueueAdministration administration;
+    private final QueueAdminGrpcHandler administration;
     private final QueueRedriveHandler redrives;
     private final EventLoopGroup loops;
     private final AtomicInteger sessionCount = new AtomicInteger();
@@ -77,14 +77,14 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
         this.groups = groups;
         this.queues = groups.queues();
         this.settingsView = settingsView;
-        this.administration = new QueueAdministration(groups, settingsView, controller, deadLetters);
+        this.administration = new QueueAdminGrpcHandler(groups, settingsView, controller, deadLetters);
         this.redrives = redrives;
         this.loops = loops;
     }
 
     @Override
     public StreamObserver<LeaseRecordsRequest> leaseRecords(StreamObserver<LeaseRecordsResponse> responses) {
-        return new QueueLeaseSession(
+        return new QueueWorkerStreamHandler(
                 queues, settingsView, loops.loopFor(sessionCount.getAndIncrement()), (ServerCallStreamObserver<
                                 LeaseRecordsResponse>)
                         responses);
@@ -102,7 +102,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
                     QueueServiceCodec.member(request.getMember()),
                     QueueWorkerKind.NATIVE,
                     BrokerQueueWorkerSession.Listener.NONE);
-            return QueueLeaseSession.settle(worker, request.getSettlements())
+            return QueueWorkerStreamHandler.settle(worker, request.getSettlements())
                     .thenApply(settled -> SettleRecordsResponse.newBuilder()
                             .setSettled(settled)
                             .build());
@@ -128,7 +128,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
                             QueueWorkerKind.NATIVE)
                     .thenApply(reply -> QueueHeartbeatResponse.newBuilder()
                             .setIntervalMs(
-                                    QueueAdministration.accepted(reply) instanceof GroupReply.Assigned assigned
+                                    QueueAdminGrpcHandler.accepted(reply) instanceof GroupReply.Assigned assigned
                                             ? assigned.heartbeatIntervalMs()
                                             : 0)
                             .build());
@@ -200,7 +200,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
             Supplier<CompletableFuture<List<QueuePartitionReport>>> change =
                     () -> reports(resets.stream().map(one -> queues.command(queue, one.getKey(), one.getValue())));
             return groups.describe(queue)
-                    .thenApply(QueueAdministration::accepted)
+                    .thenApply(QueueAdminGrpcHandler::accepted)
                     .thenCompose(found -> groups.whileEmpty(queue, change, QueueServiceApi::refuse))
                     .thenApply(reports -> ResetQueueResponse.newBuilder()
                             .addAllReports(reports)

@@ -88,7 +88,7 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                 request.hasPresent() ? Optional.of(request.getPresent()) : Optional.empty();
         serve(
                 client,
-                () -> transactions.init(id, request.getTimeoutMs(), present.map(TransactionMessages::producer)),
+                () -> transactions.init(id, request.getTimeoutMs(), present.map(TransactionGrpcConverter::producer)),
                 reply -> InitTransactionsResponse.newBuilder()
                         .setHandle(granted(id, reply))
                         .build());
@@ -101,8 +101,8 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                 client,
                 () -> transactions.add(
                         handle.getTransactionalId(),
-                        TransactionMessages.producer(handle),
-                        existing(TransactionMessages.participants(request)),
+                        TransactionGrpcConverter.producer(handle),
+                        existing(TransactionGrpcConverter.participants(request)),
                         TransactionRequest.NO_CONNECTION),
                 reply -> AddToTransactionResponse.getDefaultInstance());
     }
@@ -128,7 +128,7 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                 client,
                 () -> transactions.commitOffsets(
                         handle.getTransactionalId(),
-                        TransactionMessages.producer(handle),
+                        TransactionGrpcConverter.producer(handle),
                         TransactionProtocolVersion.V2,
                         GroupRequestDecoder.of(request.getCommit())),
                 reply -> CommitInTransactionResponse.newBuilder()
@@ -147,7 +147,7 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                 client,
                 () -> transactions.end(
                         id,
-                        TransactionMessages.producer(request.getHandle()),
+                        TransactionGrpcConverter.producer(request.getHandle()),
                         outcome,
                         TransactionProtocolVersion.V2,
                         TransactionRequest.NO_CONNECTION),
@@ -189,7 +189,7 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
                         || caller.get().may(Operation.DESCRIBE, Resource.transactionalId(id.transactionalId())));
         serve(client, () -> transactions.list(user, search), found -> {
             ListTransactionsResponse.Builder response = ListTransactionsResponse.newBuilder();
-            found.forEach(one -> response.addTransactions(TransactionMessages.status(one, state.self())));
+            found.forEach(one -> response.addTransactions(TransactionGrpcConverter.status(one, state.self())));
             return response.build();
         });
     }
@@ -199,7 +199,8 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
             ListOpenTransactionsRequest request, StreamObserver<ListOpenTransactionsResponse> client) {
         serve(client, () -> transactions.openTransactions(ledHere(request)), found -> {
             ListOpenTransactionsResponse.Builder response = ListOpenTransactionsResponse.newBuilder();
-            found.forEach(open -> response.addTransactions(TransactionMessages.open(open, System.currentTimeMillis())));
+            found.forEach(
+                    open -> response.addTransactions(TransactionGrpcConverter.open(open, System.currentTimeMillis())));
             return response.build();
         });
     }
@@ -213,11 +214,11 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
     }
 
     private static TransactionHandle granted(String id, TransactionReply reply) {
-        return TransactionMessages.handle(id, ((TransactionReply.Granted) reply).producer());
+        return TransactionGrpcConverter.handle(id, ((TransactionReply.Granted) reply).producer());
     }
 
     private TransactionStatus described(TransactionReply reply) {
-        return TransactionMessages.status(((TransactionReply.Described) reply).transaction(), state.self());
+        return TransactionGrpcConverter.status(((TransactionReply.Described) reply).transaction(), state.self());
     }
 
     /**

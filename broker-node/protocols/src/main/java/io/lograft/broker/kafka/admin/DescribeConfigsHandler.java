@@ -11,7 +11,7 @@ import io.lograft.broker.kafka.mapping.KafkaProtocolConstants;
 import io.lograft.broker.service.EffectiveSettingResolver;
 import io.lograft.broker.service.EffectiveSettingResolver.Layered;
 import io.lograft.broker.service.EffectiveSettingResolver.Source;
-import io.lograft.broker.service.MirrorLinkSettings;
+import io.lograft.broker.service.MirrorStateAsTopicSettings;
 import io.lograft.broker.service.UserAclQuotaChangeService;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingType;
@@ -114,7 +114,7 @@ public final class DescribeConfigsHandler implements KafkaRequestHandler {
     List<DescribeConfigsResourceResult> ofTopic(TopicImage topic) {
         List<DescribeConfigsResourceResult> configs = configs(sources.topicLayers(cluster.image(), topic));
         // They count as defaults, because tools copy a topic's own settings to other clusters.
-        MirrorLinkSettings.of(cluster.image(), topic.id())
+        MirrorStateAsTopicSettings.of(cluster.image(), topic.id())
                 .forEach((name, value) -> configs.add(new DescribeConfigsResourceResult()
                         .setName(name)
                         .setValue(value)

@@ -12,7 +12,7 @@ import io.lograft.broker.access.login.SaslMechanisms;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.ConnectionPermit;
 import io.lograft.broker.transport.GrpcOnKafkaPortDetector;
-import io.lograft.broker.usage.ClientMeter;
+import io.lograft.broker.usage.ClientConnectionUsageMeter;
 import io.lograft.broker.usage.ClientUsageKey;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
@@ -109,8 +109,8 @@ public final class KafkaAuthenticator {
      * Returns the client's meter. Requests before authentication are not counted, or every client would also be listed
      * as anonymous.
      */
-    ClientMeter meter(String clientId) {
-        return needsAuthentication() ? ClientMeter.UNCOUNTED : meters.of(identity.name(), clientId);
+    ClientConnectionUsageMeter meter(String clientId) {
+        return needsAuthentication() ? ClientConnectionUsageMeter.UNCOUNTED : meters.of(identity.name(), clientId);
     }
 
     ConnectionMeters meters() {

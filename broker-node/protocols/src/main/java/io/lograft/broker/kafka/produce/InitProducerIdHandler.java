@@ -3,7 +3,7 @@ package io.lograft.broker.kafka.produce;
 import io.lograft.broker.kafka.connection.KafkaRequestContext;
 import io.lograft.broker.kafka.connection.KafkaRequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
-import io.lograft.broker.kafka.transaction.TransactionHandlers;
+import io.lograft.broker.kafka.transaction.TransactionalProducerHandlers;
 import io.lograft.broker.service.ProducerIdAllocator;
 import io.lograft.model.ErrorCode;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -16,9 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class InitProducerIdHandler implements KafkaRequestHandler {
     private final ProducerIdAllocator ids;
-    private final TransactionHandlers transactions;
+    private final TransactionalProducerHandlers transactions;
 
-    public InitProducerIdHandler(ProducerIdAllocator ids, TransactionHandlers transactions) {
+    public InitProducerIdHandler(ProducerIdAllocator ids, TransactionalProducerHandlers transactions) {
         this.ids = ids;
         this.transactions = transactions;
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.kafka.share;
 
-import io.lograft.broker.group.GroupMemberValidator;
+import io.lograft.broker.group.GroupHeartbeatSizeValidator;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.kafka.mapping.KafkaMetadataView;
@@ -80,8 +80,8 @@ record ShareSessionRequest(
     /** Returns why the member id or group id is invalid, if one is. */
     Optional<String> validationError() {
         int length = key.member().length();
-        if (length == 0 || length > GroupMemberValidator.MEMBER_ID_LENGTH_MAX) {
-            return Optional.of("a member id has 1 to " + GroupMemberValidator.MEMBER_ID_LENGTH_MAX
+        if (length == 0 || length > GroupHeartbeatSizeValidator.MEMBER_ID_LENGTH_MAX) {
+            return Optional.of("a member id has 1 to " + GroupHeartbeatSizeValidator.MEMBER_ID_LENGTH_MAX
                     + " characters, this one has " + length);
         }
         return GroupShard.checkId(key.group()).map(GroupReply.Refused::message);

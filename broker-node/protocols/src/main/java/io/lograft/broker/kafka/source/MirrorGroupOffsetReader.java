@@ -38,7 +38,7 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
                 .sendRequest(
                         broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponse.class)
                 .thenCompose(listing -> {
-                    KafkaSourceCluster.check(listing.data().errorCode(), "the list of groups");
+                    KafkaMirrorSourceClient.check(listing.data().errorCode(), "the list of groups");
                     Map<String, SourceClusterClient.GroupState> found = new TreeMap<>();
                     List<ListedGroup> consumers = new ArrayList<>();
                     for (ListedGroup group : listing.data().groups()) {
@@ -61,7 +61,7 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
             List<ListedGroup> groups, Map<String, SourceClusterClient.GroupState> found) {
         int step =
                 connections.supports(broker, ApiKeys.OFFSET_FETCH, FIRST_WITH_SEVERAL_GROUPS) ? GROUPS_PER_REQUEST : 1;
-        return KafkaSourceCluster.inParts(groups, step, part -> {
+        return KafkaMirrorSourceClient.inParts(groups, step, part -> {
                     OffsetFetchRequestData request = new OffsetFetchRequestData();
                     part.forEach(group -> request.groups()
                             .add(new OffsetFetchRequestData.OffsetFetchRequestGroup()
@@ -85,7 +85,7 @@ record MirrorGroupOffsetReader(MirrorSourceConnections connections, Node broker)
         }
         // A group may be deleted after it was listed.
         if (response.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()) {
-            KafkaSourceCluster.check(
+            KafkaMirrorSourceClient.check(
                     response.errorCode(),
                     "the offsets of group " + TopicNameAndConfigValidator.abbreviate(listed.groupId()));
         }

@@ -40,7 +40,7 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
         List<String> names = connections.supports(broker, ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0)
                 ? List.copyOf(listed.keySet())
                 : List.of();
-        return KafkaSourceCluster.inParts(
+        return KafkaMirrorSourceClient.inParts(
                         names,
                         QUEUES_PER_REQUEST,
                         part -> settings(part).thenAcceptBoth(starts(part), (settings, starts) -> {
@@ -63,13 +63,13 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
         return connections
                 .sendRequest(
                         broker,
-                        KafkaSourceCluster.describing(ConfigResource.Type.GROUP.id(), queues),
+                        KafkaMirrorSourceClient.describing(ConfigResource.Type.GROUP.id(), queues),
                         DescribeConfigsResponse.class)
                 .thenApply(response -> {
                     Map<String, Map<String, String>> found = new HashMap<>();
                     for (DescribeConfigsResult result : response.data().results()) {
                         if (isSuccess(result.errorCode(), result.resourceName())) {
-                            SourceClusterClient.Settings settings = KafkaSourceCluster.settingsOf(result);
+                            SourceClusterClient.Settings settings = KafkaMirrorSourceClient.settingsOf(result);
                             settings.values().keySet().removeAll(settings.defaults());
                             found.put(result.resourceName(), settings.values());
                         }
@@ -112,7 +112,7 @@ record MirrorShareGroupReader(MirrorSourceConnections connections, Node broker) 
     /** Returns whether there is no error. Throws for a retriable one. */
     private static boolean isSuccess(short errorCode, String queue) {
         if (Errors.forCode(errorCode).exception() instanceof RetriableException) {
-            KafkaSourceCluster.check(errorCode, "queue " + TopicNameAndConfigValidator.abbreviate(queue));
+            KafkaMirrorSourceClient.check(errorCode, "queue " + TopicNameAndConfigValidator.abbreviate(queue));
         }
         return errorCode == Errors.NONE.code();
     }

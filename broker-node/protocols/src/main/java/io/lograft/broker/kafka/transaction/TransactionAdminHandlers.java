@@ -132,7 +132,7 @@ public final class TransactionAdminHandlers {
         DescribeTransactionsResponseData.TransactionState result =
                 new DescribeTransactionsResponseData.TransactionState()
                         .setTransactionalId(id)
-                        .setErrorCode(TransactionHandlers.code(call, reply));
+                        .setErrorCode(TransactionalProducerHandlers.code(call, reply));
         if (!(reply instanceof TransactionReply.Described(TransactionalIdOverview transaction))) {
             return result;
         }
@@ -189,7 +189,7 @@ public final class TransactionAdminHandlers {
                     ? CompletableFuture.completedFuture(Errors.INVALID_REQUEST.code())
                     : transactions
                             .abortAt(cluster.partition(topic.name(), Uuid.ZERO_UUID, number), producer)
-                            .thenApply(reply -> TransactionHandlers.code(call, reply));
+                            .thenApply(reply -> TransactionalProducerHandlers.code(call, reply));
             results.add(outcome.thenApply(code -> new WritableTxnMarkerPartitionResult()
                     .setPartitionIndex(number)
                     .setErrorCode(code)));

@@ -10,7 +10,7 @@ import io.lograft.broker.api.deletion.GrpcDeleteRecordsHandler;
 import io.lograft.broker.api.leadership.BrokerFencingHistory;
 import io.lograft.broker.api.leadership.LeadershipAdminOperations;
 import io.lograft.broker.api.leadership.ReassignmentAdminOperations;
-import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.quorum.QuorumAdminGrpcHandler;
 import io.lograft.broker.replica.runtime.LocalReplicaRegistry;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.broker.service.RecordDeletionService;
@@ -76,7 +76,7 @@ final class AdminServiceApiTest {
             cluster,
             cluster,
             new TopicAdminService(cluster, DEFAULTS, cluster::image),
-            new QuorumAdmin(
+            new QuorumAdminGrpcHandler(
                     new QuorumDescriber(
                             new Facts(), leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                     broker -> CompletableFuture.completedFuture(Optional.of(new Voter(

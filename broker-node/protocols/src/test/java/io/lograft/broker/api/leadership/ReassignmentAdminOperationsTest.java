@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.api.RecordingClient;
-import io.lograft.broker.api.metadata.GrpcMetadataEncoder;
+import io.lograft.broker.api.metadata.ClusterMetadataProtoEncoder;
 import io.lograft.broker.service.PartitionAdminService;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.PartitionDescription;
@@ -80,7 +80,7 @@ final class ReassignmentAdminOperationsTest {
     }
 
     private PartitionDescription partition(int number) {
-        return GrpcMetadataEncoder.topic(cluster.image().topic("orders").orElseThrow())
+        return ClusterMetadataProtoEncoder.topic(cluster.image().topic("orders").orElseThrow())
                 .build()
                 .getPartitions(number);
     }

@@ -43,8 +43,8 @@ final class MetadataServiceApiTest {
     private final EventLoop loop = new EventLoop("test", Clock.SYSTEM, 100, failure -> {
         throw new AssertionError(failure);
     });
-    private final MetadataWatches watches = new MetadataWatches(cluster, loop);
-    private final PartitionOffsetSource offsets = new PartitionOffsetSource() {
+    private final MetadataWatchRegistry watches = new MetadataWatchRegistry(cluster, loop);
+    private final LocalPartitionOffsetLookup offsets = new LocalPartitionOffsetLookup() {
         @Override
         public CompletableFuture<OffsetAnswer> find(OffsetQuery query) {
             return CompletableFuture.completedFuture(OffsetAnswer.newBuilder()

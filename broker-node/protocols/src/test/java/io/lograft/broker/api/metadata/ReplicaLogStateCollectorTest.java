@@ -111,18 +111,18 @@ final class ReplicaLogStateCollectorTest {
 
     @Test
     void anUnknownTopicStaysAsItIs() {
-        List<TopicDescription> unknown = List.of(GrpcMetadataEncoder.unknownTopic("nothing"));
+        List<TopicDescription> unknown = List.of(ClusterMetadataProtoEncoder.unknownTopic("nothing"));
         assertThat(states.withAll(unknown, true).join()).isEqualTo(unknown);
     }
 
     private List<TopicDescription> descriptions() {
         return cluster.image().topics().stream()
-                .map(topic -> GrpcMetadataEncoder.topic(topic).build())
+                .map(topic -> ClusterMetadataProtoEncoder.topic(topic).build())
                 .toList();
     }
 
-    private PartitionOffsetSource logsOf(int broker) {
-        return new PartitionOffsetSource() {
+    private LocalPartitionOffsetLookup logsOf(int broker) {
+        return new LocalPartitionOffsetLookup() {
             @Override
             public CompletableFuture<OffsetAnswer> find(OffsetQuery query) {
                 throw new UnsupportedOperationException();

@@ -47,7 +47,7 @@ class MirrorSourceClientConfigTest {
                 "sasl.jaas.config",
                 MODULE + rest);
 
-        assertThatThrownBy(() -> new KafkaSourceCluster(SOURCE, file).close())
+        assertThatThrownBy(() -> new KafkaMirrorSourceClient(SOURCE, file).close())
                 .isInstanceOf(RequestFailedException.class)
                 .hasMessageContaining("old.properties cannot be used")
                 .hasMessageNotContaining("hunter2")
@@ -63,7 +63,7 @@ class MirrorSourceClientConfigTest {
                 sasl.username=a
                 sasl.password=hunter2
                 """);
-        assertThatThrownBy(() -> new KafkaSourceCluster(SOURCE, file).close())
+        assertThatThrownBy(() -> new KafkaMirrorSourceClient(SOURCE, file).close())
                 .hasMessageContaining("needs the sasl.mechanism PLAIN");
     }
 

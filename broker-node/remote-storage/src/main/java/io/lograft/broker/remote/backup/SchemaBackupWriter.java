@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.remote.format.BackupObjectKeys;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, Clus
     private final BackupContext context;
     private final Supplier<Optional<S>> state;
     private final Supplier<CompletableFuture<?>> catchUp;
-    private final Function<S, SchemasBackup> encoder;
+    private final Function<S, SchemaRegistryBackupFile> encoder;
 
     /** Null while another broker is in charge. */
     private RotatingBackupWriter writer;
@@ -52,7 +52,7 @@ public final class SchemaBackupWriter<S> implements ClusterStateBackupStep, Clus
             BackupContext context,
             Supplier<Optional<S>> state,
             Supplier<CompletableFuture<?>> catchUp,
-            Function<S, SchemasBackup> encoder) {
+            Function<S, SchemaRegistryBackupFile> encoder) {
         this.context = context;
         this.state = state;
         this.catchUp = catchUp;

@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.format;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker;
 import io.lograft.record.TransactionMarker.Outcome;
@@ -18,12 +18,12 @@ import java.util.Map;
  */
 public final class RemoteTransactionOutcomeFinder {
     /** By producer id. */
-    private final Map<Long, ProducerStatus> unknown = new HashMap<>();
+    private final Map<Long, PartitionProducerStatus> unknown = new HashMap<>();
 
     private final List<TransactionMarker> markers = new ArrayList<>();
 
     /** {@code open}: the producers whose open transactions began below the remote end. */
-    public RemoteTransactionOutcomeFinder(List<ProducerStatus> open) {
+    public RemoteTransactionOutcomeFinder(List<PartitionProducerStatus> open) {
         open.forEach(producer -> unknown.put(producer.producerId(), producer));
     }
 
@@ -37,7 +37,7 @@ public final class RemoteTransactionOutcomeFinder {
         for (int at = batches.position(); at < batches.limit(); ) {
             BatchHeader batch = BatchHeader.read(batches, at);
             at += batch.sizeBytes();
-            ProducerStatus producer = unknown.get(batch.producerId());
+            PartitionProducerStatus producer = unknown.get(batch.producerId());
             if (producer == null || batch.isControl() || batch.baseOffset() < producer.openOffset()) {
                 continue;
             }
@@ -53,7 +53,7 @@ public final class RemoteTransactionOutcomeFinder {
      * Records an outcome. The marker repeats the producer's last number, so that it hides no marker still pending at a
      * coordinator.
      */
-    private void found(ProducerStatus producer, Outcome outcome) {
+    private void found(PartitionProducerStatus producer, Outcome outcome) {
         unknown.remove(producer.producerId());
         markers.add(new TransactionMarker(
                 producer.producerId(), producer.epoch(), outcome, Math.max(producer.markerNumber(), 0)));

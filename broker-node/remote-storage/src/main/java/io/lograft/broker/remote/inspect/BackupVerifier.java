@@ -4,7 +4,7 @@ import io.lograft.broker.remote.backup.MetadataBackupWriter;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.remote.store.ObjectStoreException;
 import io.lograft.metadata.command.Feature;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 record BackupVerifier(BucketVerificationCallState step, ClusterImage image) {
     void run() throws ObjectStoreException {
         boolean hasMetadata = check(BackupObjectKeys.METADATA, MetadataBackupWriter::decode);
-        check(BackupObjectKeys.SCHEMAS, SchemasBackup::decode);
+        check(BackupObjectKeys.SCHEMAS, SchemaRegistryBackupFile::decode);
         boolean hasPoint =
                 image.supports(Feature.RESTORE_POINTS) && check(BackupObjectKeys.POINTS, RestorePoint::decode);
         if (!hasPoint) {

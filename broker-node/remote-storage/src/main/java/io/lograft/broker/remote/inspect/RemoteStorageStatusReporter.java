@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.inspect;
 
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.backup.ClusterBackupRuntime;
 import io.lograft.broker.remote.point.RestorePointBlockedReason;
 import io.lograft.broker.remote.runtime.RemoteLogScheduler;
@@ -51,7 +51,7 @@ public record RemoteStorageStatusReporter(
     }
 
     private static boolean isUploading(TopicImage topic) {
-        return TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY;
+        return TopicTieredStorageConfig.of(topic.configs()).mode() == TopicTieredStorageConfig.Mode.COPY;
     }
 
     public BrokerStore broker() {

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.point;
 
 import io.lograft.broker.invariant.Check;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.point.RestorePointBlockedReason.Cause;
@@ -150,7 +150,7 @@ public final class RestorePointBuilder {
 
     /** Returns true if the topic's records are uploaded to remote storage, so that a restore point covers them. */
     public static boolean uploads(TopicImage topic) {
-        return TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY;
+        return TopicTieredStorageConfig.of(topic.configs()).mode() == TopicTieredStorageConfig.Mode.COPY;
     }
 
     private boolean isUploaded(PartitionId id) {
@@ -244,13 +244,13 @@ public final class RestorePointBuilder {
     public boolean isWorthUploads(RestorePoint former, long ageMs) {
         long intervalMs = open.keySet().stream()
                 .flatMap(id -> image.topic(id.topic()).stream())
-                .mapToLong(topic -> TierConfig.of(topic.configs()).uploadIntervalMs())
+                .mapToLong(topic -> TopicTieredStorageConfig.of(topic.configs()).uploadIntervalMs())
                 .max()
                 .orElse(0);
         SortedSet<BackedUpGroupOffset> known = new TreeSet<>(ORDER);
         known.addAll(former.groups());
         known.addAll(former.queues());
-        return ageMs >= Math.min(intervalMs, TierConfig.DEFAULTS.uploadIntervalMs())
+        return ageMs >= Math.min(intervalMs, TopicTieredStorageConfig.DEFAULTS.uploadIntervalMs())
                 || !known.containsAll(groups)
                 || !known.containsAll(queues.keySet());
     }

@@ -2,10 +2,10 @@ package io.lograft.broker.remote.read;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadCommittedResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.remote.format.RemoteObjectDownloader;
 import io.lograft.broker.remote.store.AsyncObjectStore;
@@ -122,7 +122,11 @@ public final class RemoteLogReader implements FetchBatchSource {
 
     @Override
     public LogReadResult read(
-            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            ReplicaRuntime partition,
+            long offset,
+            LogReadSizeLimit limit,
+            long endOffsetExclusive,
+            SegmentReadCache.Loan memory)
             throws IOException {
         LogReadResult local = partition.log().read(offset, limit, endOffsetExclusive, memory);
         return isLocal(partition, offset, local)
@@ -132,7 +136,11 @@ public final class RemoteLogReader implements FetchBatchSource {
 
     @Override
     public ReadCommittedResult readCommitted(
-            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            ReplicaRuntime partition,
+            long offset,
+            LogReadSizeLimit limit,
+            long endOffsetExclusive,
+            SegmentReadCache.Loan memory)
             throws IOException {
         ReadCommittedResult local = partition.log().readCommitted(offset, limit, endOffsetExclusive, memory);
         return isLocal(partition, offset, local.read())
@@ -159,7 +167,7 @@ public final class RemoteLogReader implements FetchBatchSource {
                 : offset >= partition.log().remote().startOffset();
     }
 
-    private ReadCommittedResult readOlder(ReplicaRuntime partition, long offset, ReadLimit limit, long end) {
+    private ReadCommittedResult readOlder(ReplicaRuntime partition, long offset, LogReadSizeLimit limit, long end) {
         PartitionLog log = partition.log();
         long localStart = log.logStartOffset();
         RemoteOffsetRange span = log.remote();
@@ -196,7 +204,7 @@ public final class RemoteLogReader implements FetchBatchSource {
     }
 
     /** Whole batches from the one that holds the offset, by the rules of a local read. */
-    private static LogReadResult.Batches slice(ByteBuffer chunk, long offset, ReadLimit limit, long end) {
+    private static LogReadResult.Batches slice(ByteBuffer chunk, long offset, LogReadSizeLimit limit, long end) {
         int from = 0;
         int to = 0;
         long next = offset;

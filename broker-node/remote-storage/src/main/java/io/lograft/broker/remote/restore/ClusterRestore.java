@@ -7,7 +7,7 @@ import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.cluster.ClusterTask;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.format.BackupObjectKeys;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
 import io.lograft.metadata.command.MetadataCommand;
@@ -15,7 +15,7 @@ import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.MetadataImageRestorer;
-import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.EpochStart;
@@ -54,7 +54,7 @@ public final class ClusterRestore {
          * Restores the schemas, and then makes the next schema id jump {@code jumpCount} times, which is 0 before
          * metadata version 7.
          */
-        CompletableFuture<Void> put(SchemasBackup backup, int jumpCount);
+        CompletableFuture<Void> put(SchemaRegistryBackupFile backup, int jumpCount);
     }
 
     private final RestoreContext context;
@@ -189,12 +189,12 @@ public final class ClusterRestore {
 
     private CompletableFuture<String> sourceOf(RestoreClusterRequest request, ClusterImage image) {
         if (image.remote().origin().isEmpty()) {
-            refuse(RestoreCommandHandler.whyNotEmpty(image));
+            refuse(RestoreMetadataCommandHandler.whyNotEmpty(image));
         }
         return new RestoreSourceResolver(ownUrl, context.bucket())
                 .find(request.getUrl(), image)
                 .thenApply(source -> {
-                    refuse(RestoreCommandHandler.blockedReason(image(), source));
+                    refuse(RestoreMetadataCommandHandler.blockedReason(image(), source));
                     return source;
                 });
     }
@@ -221,7 +221,7 @@ public final class ClusterRestore {
     }
 
     /** Takes over the source's objects, or returns the reason why it must not. */
-    private CompletableFuture<Optional<String>> takeOver(RestorableLogFinder finder) {
+    private CompletableFuture<Optional<String>> takeOver(RestorableRemoteLogFinder finder) {
         return finder.all().thenApply(finder::takeOverBlockedReason).thenCompose(blockedReason -> {
             RestoreStep finish = new RestoreStep.Finish(finished(blockedReason.isEmpty(), finder.saved()));
             return context.accepted(context.quorum().submit(new MetadataCommand.RestoreFromStorage(finish)))
@@ -230,8 +230,8 @@ public final class ClusterRestore {
     }
 
     /** A clock that is behind the source's must not make objects look older than they are. */
-    private RestorableLogFinder finderIn(LoadedClusterBackup backup) {
-        return new RestorableLogFinder(
+    private RestorableRemoteLogFinder finderIn(LoadedClusterBackup backup) {
+        return new RestorableRemoteLogFinder(
                 context.bucket(),
                 backup.image(),
                 Math.max(context.clock().wallMs(), backup.metadata().timeMs()));
@@ -253,7 +253,7 @@ public final class ClusterRestore {
 
     private CompletableFuture<RestoreClusterResponse> restore(
             RestoreClusterRequest request, LoadedClusterBackup backup, Access access) {
-        RestorableLogFinder finder = finderIn(backup);
+        RestorableRemoteLogFinder finder = finderIn(backup);
         return finder.all().thenCompose(found -> {
             int uploadedEpoch = found.stream()
                     .flatMap(one -> one.log().stream())
@@ -265,7 +265,7 @@ public final class ClusterRestore {
                     uploadedEpoch,
                     backup.metadata().timeMs(),
                     context.clock().wallMs());
-            RestorePlan plan = new RestorePlan(
+            ClusterRestorePlan plan = new ClusterRestorePlan(
                     backup.image(),
                     found,
                     numberingMs,
@@ -309,7 +309,8 @@ public final class ClusterRestore {
                     new RestoreNumberAllocator(context.bucket())
                             .claim(image().clusterId(), since)
                             .thenAccept(steps::claimed);
-                case Step.RestoreSchemas(SchemasBackup saved, int jumpCount) -> schemas.put(saved, jumpCount);
+                case Step.RestoreSchemas(SchemaRegistryBackupFile saved, int jumpCount) ->
+                    schemas.put(saved, jumpCount);
                 case Step.GrantAccess(List<AccessEntry> entries) -> context.accepted(access.put(entries));
                 case Step.CopyManifests(List<RestorableRemoteLog> logs) ->
                     AsyncLoops.each(logs, RestoreBucketLister.CONCURRENCY, copies::of)

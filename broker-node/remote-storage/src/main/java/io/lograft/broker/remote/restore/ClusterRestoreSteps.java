@@ -3,7 +3,7 @@ package io.lograft.broker.remote.restore;
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.access.RequestFailedException;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.metadata.codec.MetadataCommandSplitter;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataCommand;
@@ -13,7 +13,7 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.OffsetGapPlanner;
-import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
@@ -55,7 +55,7 @@ final class ClusterRestoreSteps {
         /** Numbers this restore. The result goes to {@link ClusterRestoreSteps#claimed}. */
         record ClaimNumber(Optional<String> since) implements Step {}
 
-        record RestoreSchemas(SchemasBackup schemas, int jumpCount) implements Step {}
+        record RestoreSchemas(SchemaRegistryBackupFile schemas, int jumpCount) implements Step {}
 
         record GrantAccess(List<AccessEntry> entries) implements Step {}
 
@@ -84,7 +84,7 @@ final class ClusterRestoreSteps {
     }
 
     private final LoadedClusterBackup backup;
-    private final RestorePlan plan;
+    private final ClusterRestorePlan plan;
     private final Supplier<OriginRecord> finished;
     private final long nextProducerId;
     private final LongSupplier random;
@@ -98,7 +98,7 @@ final class ClusterRestoreSteps {
     /** {@code finished} gives the record that ends the restore. */
     ClusterRestoreSteps(
             LoadedClusterBackup backup,
-            RestorePlan plan,
+            ClusterRestorePlan plan,
             Supplier<OriginRecord> finished,
             long nextProducerId,
             LongSupplier random) {
@@ -127,7 +127,8 @@ final class ClusterRestoreSteps {
                 case BEGIN -> {
                     // They come first, so an id that has another schema here refuses the restore before it has begun.
                     if (image.remote().origin().isEmpty()) {
-                        due.add(new Step.RestoreSchemas(backup.schemas().orElse(SchemasBackup.EMPTY), jumpCount));
+                        due.add(new Step.RestoreSchemas(
+                                backup.schemas().orElse(SchemaRegistryBackupFile.EMPTY), jumpCount));
                     }
                     take(new RestoreStep.Begin(backup.image().clusterId(), nextProducerId));
                     yield Phase.SETTINGS;
@@ -205,7 +206,7 @@ final class ClusterRestoreSteps {
     }
 
     private static boolean lacksPointer(ClusterImage image, PartitionId id) {
-        return RestoreCommandHandler.isNew(image, id.topic())
+        return RestoreMetadataCommandHandler.isNew(image, id.topic())
                 && image.remote().log(id).generation() == 0;
     }
 
@@ -227,10 +228,10 @@ final class ClusterRestoreSteps {
     }
 
     /** A deleted topic jumps too, because the source may have restored it since the backup. */
-    private List<DeletedTopicRecord> missing(ClusterImage image, List<RestorePlan.PlannedTopic> topics) {
+    private List<DeletedTopicRecord> missing(ClusterImage image, List<ClusterRestorePlan.PlannedTopic> topics) {
         ToLongFunction<PartitionId> reached = backup.reachedOffsets();
         return topics.stream()
-                .filter(topic -> RestoreCommandHandler.isNew(image, topic.id()))
+                .filter(topic -> RestoreMetadataCommandHandler.isNew(image, topic.id()))
                 .map(topic -> jumpCount == 0
                         ? topic.shape()
                         : OffsetGapPlanner.afterUploads(image, topic.shape(), reached, jumpCount))

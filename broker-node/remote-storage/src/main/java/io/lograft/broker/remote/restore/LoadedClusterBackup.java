@@ -5,7 +5,7 @@ import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupSet;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
@@ -36,7 +36,7 @@ record LoadedClusterBackup(
         NewestBackup<RestorePoint> point,
         LegacyOffsetBackupSet groups,
         LegacyOffsetBackupSet queues,
-        Optional<SchemasBackup> schemas,
+        Optional<SchemaRegistryBackupFile> schemas,
         String schemasClusterId,
         List<String> notes) {
     /** A client may commit any number, and a gap takes a segment for every 2^31 offsets. */
@@ -85,7 +85,7 @@ record LoadedClusterBackup(
             NewestBackup<RestorePoint> point,
             LegacyOffsetBackupSet groups,
             LegacyOffsetBackupSet queues,
-            Owned<SchemasBackup> schemas) {
+            Owned<SchemaRegistryBackupFile> schemas) {
         List<String> notes = Stream.of(
                         metadata.notes(),
                         point.notes(),
@@ -133,9 +133,10 @@ record LoadedClusterBackup(
                         bucket.store(), BackupObjectKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode);
     }
 
-    private static CompletableFuture<NewestBackup<SchemasBackup>> schemasOf(
+    private static CompletableFuture<NewestBackup<SchemaRegistryBackupFile>> schemasOf(
             RestoreBucketLister bucket, String clusterId) {
-        return NewestBackup.in(bucket.store(), BackupObjectKeys.SCHEMAS.prefix(clusterId), SchemasBackup::decode);
+        return NewestBackup.in(
+                bucket.store(), BackupObjectKeys.SCHEMAS.prefix(clusterId), SchemaRegistryBackupFile::decode);
     }
 
     private static MetadataBackup checked(NewestBackup<MetadataBackup> newest, String clusterId) {

@@ -1,14 +1,14 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
-import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -33,7 +33,9 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
     public static boolean isNeeded(ClusterImage old) {
         return old.remote().logs().stream().anyMatch(RemoteLogRecord::hasManifest)
                 || old.hostedTopics().stream()
-                        .anyMatch(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY);
+                        .anyMatch(topic ->
+                                TopicTieredStorageConfig.of(topic.configs()).mode()
+                                        == TopicTieredStorageConfig.Mode.COPY);
     }
 
     /** Blocks, and changes nothing in the store. Throws {@link RequestFailedException} if it cannot be read. */
@@ -64,7 +66,7 @@ public record ManifestPointerRecovery(ClusterImage image, int movedCount, List<S
         Set<PartitionId> stored = new HashSet<>();
         for (RestorableRemoteLog log : logs) {
             stored.add(log.id());
-            if (RestoreCommandHandler.isNew(old, log.id().topic())) {
+            if (RestoreMetadataCommandHandler.isNew(old, log.id().topic())) {
                 continue;
             }
             if (log.isOutdatedIn(old)) {

@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.legacy.LegacyOffsetRestorePlan;
@@ -28,7 +28,7 @@ final class OffsetRestorePlan {
     /** {@code extents} has each restored partition. */
     OffsetRestorePlan(
             LoadedClusterBackup backup,
-            List<RestorePlan.PlannedTopic> planned,
+            List<ClusterRestorePlan.PlannedTopic> planned,
             SortedMap<PartitionId, RemoteExtent> extents) {
         this.extents = extents;
         List<TopicRecord> topics =
@@ -56,7 +56,8 @@ final class OffsetRestorePlan {
         queues.putAll(restorable(point.queues()));
 
         List<String> cut = topics.stream()
-                .filter(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY)
+                .filter(topic ->
+                        TopicTieredStorageConfig.of(topic.configs()).mode() == TopicTieredStorageConfig.Mode.COPY)
                 .filter(topic -> partitionsOf(topic.id())
                         .anyMatch(
                                 id -> extents.get(id).endOffset() < point.ends().getOrDefault(id, 0L)))

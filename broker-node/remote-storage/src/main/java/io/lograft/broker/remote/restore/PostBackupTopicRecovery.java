@@ -5,7 +5,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
 import io.lograft.metadata.control.MetadataCommandResult;
-import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.TopicId;
@@ -32,7 +32,7 @@ final class PostBackupTopicRecovery {
         for (RestorableRemoteLog log : logs.stream().sorted(byUpload.reversed()).toList()) {
             RemoteManifest.Topic saved = log.topic();
             Optional<TopicImage> known = image.topic(log.id().topic());
-            if (RestoreCommandHandler.isNew(image, log.id().topic())) {
+            if (RestoreMetadataCommandHandler.isNew(image, log.id().topic())) {
                 MetadataCommand.CreateTopic create = creation(image, log.id().topic(), saved);
                 image = decided(image, create, "topic " + create.name(), notes);
             } else if (known.isPresent() && known.get().partitions().size() < saved.partitionCount()) {

@@ -24,10 +24,10 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class RestoreManifestCopier {
     private final RestoreContext context;
-    private final RestorableLogFinder finder;
+    private final RestorableRemoteLogFinder finder;
     private final AtomicReference<CompletableFuture<?>> lastCopy = new AtomicReference<>(completedFuture(null));
 
-    RestoreManifestCopier(RestoreContext context, RestorableLogFinder finder) {
+    RestoreManifestCopier(RestoreContext context, RestorableRemoteLogFinder finder) {
         this.context = context;
         this.finder = finder;
     }

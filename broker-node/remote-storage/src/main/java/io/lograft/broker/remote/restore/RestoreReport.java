@@ -4,7 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.validation.TopicSchemaValidationRules;
 import io.lograft.metadata.command.Feature;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
@@ -35,7 +35,7 @@ final class RestoreReport {
     }
 
     static RestoreClusterResponse.Builder ofCluster(
-            LoadedClusterBackup backup, RestorePlan plan, OffsetRestorePlan offsets, ClusterImage image) {
+            LoadedClusterBackup backup, ClusterRestorePlan plan, OffsetRestorePlan offsets, ClusterImage image) {
         Collection<AccessEntry> access = backup.image().access().values();
         RestoreClusterResponse.Builder report = ofState(backup.image().clusterId(), image)
                 .setMetadataSavedMs(backup.metadata().timeMs())
@@ -51,7 +51,9 @@ final class RestoreReport {
                         (int) access.stream().filter(Quota.class::isInstance).count())
                 .setGroupCount(offsets.groups().size())
                 .setQueueCount(offsets.queues().size())
-                .setSchemaCount(backup.schemas().map(SchemasBackup::schemaCount).orElse(0))
+                .setSchemaCount(backup.schemas()
+                        .map(SchemaRegistryBackupFile::schemaCount)
+                        .orElse(0))
                 .addAllGroupsAtRisk(offsets.atRisk())
                 .addAllNotes(backup.notes())
                 .addAllNotes(ofMissingSchemas(backup).stream().toList())
@@ -63,7 +65,7 @@ final class RestoreReport {
         }
         int liveCount = TopicPlacement.candidates(image).size();
         List<String> reduced = new ArrayList<>();
-        for (RestorePlan.PlannedTopic topic : plan.topics()) {
+        for (ClusterRestorePlan.PlannedTopic topic : plan.topics()) {
             int replicaCount = Math.min(topic.shape().replicationFactor(), liveCount);
             report.addTopics(ofTopic(
                             topic.shape(),

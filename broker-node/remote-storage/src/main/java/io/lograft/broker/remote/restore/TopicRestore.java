@@ -8,7 +8,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.RestoreStep;
-import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.control.TopicNameAndConfigValidator;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -82,7 +82,7 @@ public record TopicRestore(RestoreContext context) {
                         () -> RestoreFailures.failed("topic " + name + " was restored, and has been deleted again"));
         RestoreTopicResponse.Builder report = RestoreTopicResponse.newBuilder()
                 .setTopic(RestoreReport.ofTopic(
-                                RestoreCommandHandler.asDeletedTopic(topic),
+                                RestoreMetadataCommandHandler.asDeletedTopic(topic),
                                 image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
         if (image.supports(Feature.SEALED_TOPICS) && topic.restoredMs() == 0) {

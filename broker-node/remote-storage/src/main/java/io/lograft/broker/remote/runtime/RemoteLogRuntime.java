@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
@@ -123,7 +123,7 @@ final class RemoteLogRuntime {
                 Optional.ofNullable(image.remote().deletedTopics().get(topic.id()));
         String name = deleted.map(marker -> marker.topic().name()).orElse(topic.name());
         // A replica that has not applied the image's settings yet would continue uploads that are turned off.
-        if (TierConfig.of(topic.configs()).mode() == log.tier().mode()) {
+        if (TopicTieredStorageConfig.of(topic.configs()).mode() == log.tier().mode()) {
             driver.on(new RemoteLogEvent.Tick(
                     log,
                     image.remote().log(partition.id()),

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.cluster.ClusterTaskRunner;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.remote.RemoteLogEffect;
 import io.lograft.broker.remote.RemoteLogEvent;
 import io.lograft.broker.remote.RemoteLogLimits;
@@ -107,7 +107,7 @@ public final class RemoteLogScheduler {
 
     /** A runtime stays for the whole leader epoch, even if the topic turns uploads off: it may have a commit in doubt. */
     private void addLed(ClusterImage image, TopicImage topic) {
-        if (TierConfig.of(topic.configs()).mode() != TierConfig.Mode.COPY
+        if (TopicTieredStorageConfig.of(topic.configs()).mode() != TopicTieredStorageConfig.Mode.COPY
                 && image.remote().logs(topic.id()).isEmpty()) {
             return;
         }

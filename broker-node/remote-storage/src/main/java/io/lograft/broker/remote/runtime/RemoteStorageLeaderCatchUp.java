@@ -1,6 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.format.RemoteTransactionOutcomeFinder;
@@ -94,7 +94,7 @@ final class RemoteStorageLeaderCatchUp {
     }
 
     private CompletableFuture<Void> endTransactions(
-            ReplicaRemoteStorage replica, RemoteManifest manifest, List<ProducerStatus> open) {
+            ReplicaRemoteStorage replica, RemoteManifest manifest, List<PartitionProducerStatus> open) {
         if (open.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }

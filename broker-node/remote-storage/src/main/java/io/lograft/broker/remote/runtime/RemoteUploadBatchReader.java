@@ -1,10 +1,10 @@
 package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadCommittedResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.remote.format.RemoteObjectBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
@@ -24,10 +24,10 @@ final class RemoteUploadBatchReader {
 
     /** Adds batches below an offset until the object has about this many bytes. Adds nothing if the log has none. */
     static void fill(RemoteObjectBuilder draft, PartitionLog log, long endOffset, int objectBytes) throws IOException {
-        ReadLimit limit = new ReadLimit(Math.min(CHUNK_BYTES, objectBytes), Integer.MAX_VALUE);
+        LogReadSizeLimit limit = new LogReadSizeLimit(Math.min(CHUNK_BYTES, objectBytes), Integer.MAX_VALUE);
         while (draft.sizeBytes() < objectBytes && draft.nextOffset() < endOffset) {
             long from = Math.max(draft.nextOffset(), log.logStartOffset());
-            ReadCommittedResult read = log.readCommitted(from, limit, endOffset, ReadCache.unshared());
+            ReadCommittedResult read = log.readCommitted(from, limit, endOffset, SegmentReadCache.unshared());
             if (!(read.read() instanceof LogReadResult.Batches batches) || batches.sizeBytes() == 0) {
                 return;
             }

@@ -2,7 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueueRecordBatchView;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
@@ -47,7 +47,7 @@ final class ScatteredReadsTest {
         log = new CachingQueueLog(context, broker.replica(), 0, broker.replica().loop(), () -> {});
     }
 
-    private Optional<QueueBatch> read(long offset) {
+    private Optional<QueueRecordBatchView> read(long offset) {
         return log.batchAt(offset).or(() -> {
             broker.settle();
             return log.batchAt(offset);

@@ -18,7 +18,7 @@ import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RemoteObjectKeys;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackup;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.BrokerRef;
@@ -59,7 +59,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The cluster "second" is restored from the backup of "cluster". */
 final class LostClusterTest {
     private static final String URL = "s3://bucket/shop";
-    private static final SchemasBackup SCHEMAS = new SchemasBackup(2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+    private static final SchemaRegistryBackupFile SCHEMAS =
+            new SchemaRegistryBackupFile(2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
     private static final long FLOOR = 2 * OffsetGaps.STEP;
     private static final SettingsOwner BILLING = SettingsOwner.group("billing");
 
@@ -67,7 +68,7 @@ final class LostClusterTest {
     private final TieredBroker second = RestoreRig.tiered();
     private final Map<String, Long> offsets = new TreeMap<>();
 
-    private final List<SchemasBackup> schemas = new ArrayList<>();
+    private final List<SchemaRegistryBackupFile> schemas = new ArrayList<>();
     private final Map<String, ErrorCode> refusals = new TreeMap<>();
     private CleanupConfig cleanup = TieredBroker.KEEPING_ALL;
 
@@ -236,9 +237,10 @@ final class LostClusterTest {
 
     @Test
     void aBrokerWithAnOldCopyOfTheRegistrySavesNothingUntilItHasCaughtUp() {
-        AtomicReference<SchemasBackup> copy = new AtomicReference<>(new SchemasBackup(1, ByteBuffer.allocate(1)));
+        AtomicReference<SchemaRegistryBackupFile> copy =
+                new AtomicReference<>(new SchemaRegistryBackupFile(1, ByteBuffer.allocate(1)));
         List<String> saved = keys(original, BackupObjectKeys.SCHEMAS.prefix("cluster"), "");
-        SchemaBackupWriter<SchemasBackup> successor = new SchemaBackupWriter<>(
+        SchemaBackupWriter<SchemaRegistryBackupFile> successor = new SchemaBackupWriter<>(
                 RestoreRig.backupContext(original),
                 () -> Optional.of(copy.get()),
                 () -> copy.get().equals(SCHEMAS)

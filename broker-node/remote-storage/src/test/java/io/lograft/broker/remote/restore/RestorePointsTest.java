@@ -311,7 +311,7 @@ final class RestorePointsTest {
         RemoteExtent extent = new RemoteExtent(false, startOffset, endOffset, 1, 1, 1, List.of());
         return new OffsetRestorePlan(
                 backup(),
-                new RestorePlan(backup().image(), List.of(), broker.wallMs(), Map.of()).topics(),
+                new ClusterRestorePlan(backup().image(), List.of(), broker.wallMs(), Map.of()).topics(),
                 new TreeMap<>(Map.of(ORDERS, extent, new PartitionId(ORDERS.topic(), 1), extent)));
     }
 

@@ -15,7 +15,7 @@ import io.lograft.broker.remote.backup.SchemaBackupWriter;
 import io.lograft.broker.remote.format.BackedUpGroupOffset;
 import io.lograft.broker.remote.format.BackupObjectKeys;
 import io.lograft.broker.remote.format.RestorePoint;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.remote.legacy.LegacyOffsetBackupScheduler;
 import io.lograft.broker.remote.store.AsyncObjectStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
@@ -109,7 +109,7 @@ final class RestoreRig {
 
     /** Of a registry without schemas. */
     static ClusterStateBackupStep schemas(BackupContext context, Supplier<CompletableFuture<?>> catchUp) {
-        return new SchemaBackupWriter<SchemasBackup>(context, Optional::empty, catchUp, state -> state);
+        return new SchemaBackupWriter<SchemaRegistryBackupFile>(context, Optional::empty, catchUp, state -> state);
     }
 
     /** Saves the shards each second, as a cluster does that has not raised its metadata version. */

@@ -83,7 +83,7 @@ final class StageRestoreTest {
     private OffsetRestorePlan plan(RemoteExtent input, RemoteExtent output) {
         LoadedClusterBackup backup =
                 LoadedClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
-        RestorePlan topics = new RestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS, Map.of());
+        ClusterRestorePlan topics = new ClusterRestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS, Map.of());
         SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
         extents.put(INPUT, input);
         otherShards.forEach(shard -> extents.put(shard.offsets().getFirst().partition(), input));

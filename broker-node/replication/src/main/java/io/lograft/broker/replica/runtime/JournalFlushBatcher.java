@@ -42,7 +42,7 @@ public final class JournalFlushBatcher {
     public record Settings(JournalConfig config, BooleanSupplier isAllowed) {}
 
     /** A partition's round, which has a {@link PartitionFlushRound#journalWrite}. */
-    record Round(FlushDriver owner, PartitionFlushRound round) {
+    record Round(PartitionFlushScheduler owner, PartitionFlushRound round) {
         JournalWrite write() {
             return round.journalWrite().orElseThrow();
         }

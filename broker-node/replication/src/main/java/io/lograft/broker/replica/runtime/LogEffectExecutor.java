@@ -34,8 +34,8 @@ final class LogEffectExecutor {
     private final Optional<InternalTopic> internalTopic;
     private final PartitionLog log;
     private final ReplicaDependencies dependencies;
-    private final ReplicaRequestTracker requests;
-    private final FlushDriver flushes;
+    private final PendingProduceAndDeleteTracker requests;
+    private final PartitionFlushScheduler flushes;
     private final ReplicaTrafficMeter traffic;
     private final TruncatedRecordSaver recordSaver;
     private volatile long stalledUntilMs = Long.MIN_VALUE;
@@ -43,8 +43,8 @@ final class LogEffectExecutor {
     LogEffectExecutor(
             ReplicaContext partition,
             Optional<InternalTopic> internalTopic,
-            ReplicaRequestTracker requests,
-            FlushDriver flushes,
+            PendingProduceAndDeleteTracker requests,
+            PartitionFlushScheduler flushes,
             ReplicaTrafficMeter traffic) {
         this.partition = partition;
         this.internalTopic = internalTopic;

@@ -2,7 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.journal.WriteAheadJournal;
-import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,7 +27,7 @@ public final class PartitionLoopContext {
     private final Consumer<PartitionId> recorder;
     private final JournalFlushBatcher journal;
     private final List<JournalFlushBatcher.Round> journalRounds = new ArrayList<>();
-    private final Set<BufferedMessageSender> touchedStreams = new LinkedHashSet<>();
+    private final Set<FlushableMessageStream> touchedStreams = new LinkedHashSet<>();
     private List<ReplicaRuntime> touchedPartitions = new ArrayList<>();
     private List<ReplicaRuntime> spare = new ArrayList<>();
 
@@ -60,7 +60,7 @@ public final class PartitionLoopContext {
     }
 
     /** The stream has something to flush. */
-    void touched(BufferedMessageSender stream) {
+    void touched(FlushableMessageStream stream) {
         touchedStreams.add(stream);
     }
 

@@ -5,7 +5,7 @@ import io.lograft.broker.participant.TransactionalBatchInfo;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
-import io.lograft.broker.replica.transport.BufferedMessageSender;
+import io.lograft.broker.replica.transport.FlushableMessageStream;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordBatch;
 import io.lograft.record.SentSequences;
@@ -38,9 +38,9 @@ public record ProduceBatchRequest(
         long atOffset,
         TransactionalBatchInfo transaction,
         Reply reply,
-        BufferedMessageSender stream) {
+        FlushableMessageStream stream) {
     private static final long MARKER_TIMEOUT_MS = 5_000;
-    private static final BufferedMessageSender NO_STREAM = () -> {};
+    private static final FlushableMessageStream NO_STREAM = () -> {};
 
     /** A batch that belongs to no transaction. */
     public ProduceBatchRequest(
@@ -53,7 +53,7 @@ public record ProduceBatchRequest(
             SentSequences sequences,
             long atOffset,
             Reply reply,
-            BufferedMessageSender stream) {
+            FlushableMessageStream stream) {
         this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, sequences, atOffset, null, reply, stream);
     }
 
@@ -67,7 +67,7 @@ public record ProduceBatchRequest(
             int clientLeaderEpoch,
             SentSequences sequences,
             Reply reply,
-            BufferedMessageSender stream) {
+            FlushableMessageStream stream) {
         this(
                 batch,
                 header,
@@ -90,7 +90,7 @@ public record ProduceBatchRequest(
             long timeoutMs,
             int clientLeaderEpoch,
             Reply reply,
-            BufferedMessageSender stream) {
+            FlushableMessageStream stream) {
         this(batch, header, acks, arrivedNs, timeoutMs, clientLeaderEpoch, SentSequences.NONE, reply, stream);
     }
 

@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -12,11 +12,12 @@ import io.lograft.metadata.command.RemoteExtent;
  * @param span the offset range of the uploads that are committed in the metadata
  * @param isBackup whether the uploaded objects are a backup of a compacted log, which clients do not read
  */
-public record RemoteLogConfigAndRange(TierConfig config, RemoteOffsetRange span, long sizeBytes, boolean isBackup) {
+public record RemoteLogConfigAndRange(
+        TopicTieredStorageConfig config, RemoteOffsetRange span, long sizeBytes, boolean isBackup) {
     public static final RemoteLogConfigAndRange NONE =
-            new RemoteLogConfigAndRange(TierConfig.DEFAULTS, RemoteOffsetRange.NONE, 0, false);
+            new RemoteLogConfigAndRange(TopicTieredStorageConfig.DEFAULTS, RemoteOffsetRange.NONE, 0, false);
 
-    public static RemoteLogConfigAndRange of(TierConfig config, MetadataRecord.RemoteLogRecord pointer) {
+    public static RemoteLogConfigAndRange of(TopicTieredStorageConfig config, MetadataRecord.RemoteLogRecord pointer) {
         RemoteExtent extent = pointer.extent();
         RemoteOffsetRange span = new RemoteOffsetRange(
                 pointer.manifestKey(),
@@ -45,6 +46,7 @@ public record RemoteLogConfigAndRange(TierConfig config, RemoteOffsetRange span,
      * Returns true if the partition is tiered, so that its start offset moves only by a commit in the metadata quorum.
      */
     boolean isTiered(CleanupConfig cleanup) {
-        return !readable().manifestKey().isEmpty() || (config.mode() == TierConfig.Mode.COPY && !cleanup.compacts());
+        return !readable().manifestKey().isEmpty()
+                || (config.mode() == TopicTieredStorageConfig.Mode.COPY && !cleanup.compacts());
     }
 }

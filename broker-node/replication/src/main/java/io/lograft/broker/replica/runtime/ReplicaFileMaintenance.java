@@ -20,7 +20,7 @@ public final class ReplicaFileMaintenance {
     private final ReplicaContext context;
     private final PartitionReplica replica;
     private final PartitionLog log;
-    private final FlushDriver flushes;
+    private final PartitionFlushScheduler flushes;
     private final RetentionEnforcer retention;
     private final SegmentDeleter deleter;
 
@@ -30,7 +30,10 @@ public final class ReplicaFileMaintenance {
     private LogDirectory.Checkpoint recorded;
 
     ReplicaFileMaintenance(
-            ReplicaContext context, PartitionReplica replica, FlushDriver flushes, RetentionEnforcer retention) {
+            ReplicaContext context,
+            PartitionReplica replica,
+            PartitionFlushScheduler flushes,
+            RetentionEnforcer retention) {
         this.context = context;
         this.replica = replica;
         this.log = context.log();

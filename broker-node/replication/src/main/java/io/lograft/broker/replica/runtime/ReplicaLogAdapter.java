@@ -1,7 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.RemoteOffsetRange;
 import io.lograft.broker.log.state.SequenceCheckResult;
 import io.lograft.broker.replica.ReadOnlyReplicaLog;
@@ -77,12 +77,12 @@ public record ReplicaLogAdapter(PartitionLog log) implements ReadOnlyReplicaLog 
     }
 
     @Override
-    public ProducerStatus producer(long producerId) {
+    public PartitionProducerStatus producer(long producerId) {
         return log.producer(producerId);
     }
 
     @Override
-    public List<ProducerStatus> openTransactions() {
+    public List<PartitionProducerStatus> openTransactions() {
         return log.openTransactions();
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.replica.ReadReplica;
+import io.lograft.broker.replica.ConsumerReadableReplica;
 import java.util.List;
 
 /**
@@ -19,7 +19,7 @@ public record ReplicaReadBounds(
         long highWatermark,
         long logStartOffset,
         long lastStableOffset,
-        List<ReadReplica> readReplicas) {
+        List<ConsumerReadableReplica> readReplicas) {
     static final ReplicaReadBounds NOTHING = new ReplicaReadBounds(false, -1, 0, 0);
 
     /** Who may read the replica. */

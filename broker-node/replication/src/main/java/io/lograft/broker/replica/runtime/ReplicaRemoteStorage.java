@@ -3,11 +3,11 @@ package io.lograft.broker.replica.runtime;
 import io.lograft.broker.log.AppendResult;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.retention.LogSnapshotForUpload;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.PartitionLeaderAndIsr;
 import io.lograft.broker.replica.PartitionReplica;
@@ -53,8 +53,8 @@ public final class ReplicaRemoteStorage {
 
     private final ReplicaContext partition;
     private final PartitionReplica replica;
-    private final ReplicaRequestTracker requests;
-    private final FlushDriver flushes;
+    private final PendingProduceAndDeleteTracker requests;
+    private final PartitionFlushScheduler flushes;
     private final RetentionEnforcer retention;
     private final List<WaitingDeletion> deletions = new ArrayList<>(0);
     private volatile RemoteLogConfigAndRange spec = RemoteLogConfigAndRange.NONE;
@@ -79,8 +79,8 @@ public final class ReplicaRemoteStorage {
     ReplicaRemoteStorage(
             ReplicaContext partition,
             PartitionReplica replica,
-            ReplicaRequestTracker requests,
-            FlushDriver flushes,
+            PendingProduceAndDeleteTracker requests,
+            PartitionFlushScheduler flushes,
             RetentionEnforcer retention) {
         this.retention = retention;
         this.partition = partition;
@@ -140,8 +140,9 @@ public final class ReplicaRemoteStorage {
      * Returns the open transactions in the uploaded range. Uploads end at the last stable offset, so these have ended
      * and this log has lost their markers.
      */
-    private List<ProducerStatus> openBelowRemoteEnd() {
-        if (spec.config().mode() == TierConfig.Mode.DISCARD || !spec.span().hasRecords()) {
+    private List<PartitionProducerStatus> openBelowRemoteEnd() {
+        if (spec.config().mode() == TopicTieredStorageConfig.Mode.DISCARD
+                || !spec.span().hasRecords()) {
             return List.of();
         }
         return partition.log().openTransactions().stream()
@@ -155,7 +156,7 @@ public final class ReplicaRemoteStorage {
      * election or a restore.
      */
     public boolean lacksUploads() {
-        if (spec.config().mode() == TierConfig.Mode.DISCARD) {
+        if (spec.config().mode() == TopicTieredStorageConfig.Mode.DISCARD) {
             return false;
         }
         PartitionLog log = partition.log();
@@ -227,14 +228,14 @@ public final class ReplicaRemoteStorage {
         long nowMs = partition.loop().clock().nowMs();
         switch (replica.checkEndOffset(-1)) {
             case FetchDecision.Refused refused ->
-                callback.accept(ReplicaRequestTracker.refusedDeletion(refused.code(), refused.message()));
+                callback.accept(PendingProduceAndDeleteTracker.refusedDeletion(refused.code(), refused.message()));
             case FetchDecision.Committed bounds -> {
                 boolean isAll = beforeOffset == ReplicaEvent.DeletionRequested.UP_TO_HIGH_WATERMARK;
                 if (beforeOffset > bounds.highWatermark()) {
                     // The replica refuses it.
                     requests.delete(beforeOffset, timeoutMs, callback);
                 } else if (deletions.size() >= DELETIONS_MAX) {
-                    callback.accept(ReplicaRequestTracker.refusedDeletion(
+                    callback.accept(PendingProduceAndDeleteTracker.refusedDeletion(
                             ErrorCode.BUSY, DELETIONS_MAX + " deletions are already waiting for remote storage"));
                 } else {
                     tryComplete(
@@ -260,7 +261,7 @@ public final class ReplicaRemoteStorage {
                                     done.code() == ErrorCode.NONE ? log.firstOffset() : -1)));
         } else if (nowMs >= deletion.deadlineMs()) {
             deletion.callback()
-                    .accept(ReplicaRequestTracker.refusedDeletion(
+                    .accept(PendingProduceAndDeleteTracker.refusedDeletion(
                             ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
                             "the start " + deletion.beforeOffset() + " was not recorded in remote storage in time"));
         } else {
@@ -335,7 +336,7 @@ public final class ReplicaRemoteStorage {
     }
 
     /** The transactions whose outcomes a replica waits for, once its log reaches the remote end. */
-    public CompletableFuture<List<ProducerStatus>> unendedTransactions(int leaderEpoch) {
+    public CompletableFuture<List<PartitionProducerStatus>> unendedTransactions(int leaderEpoch) {
         return CompletableFuture.supplyAsync(
                 () -> awaits(leaderEpoch) ? openBelowRemoteEnd() : List.of(), partition.loop());
     }

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs one replica on its event loop (the partition loop). All other threads reach the replica through this class.
- * {@link LogEffectExecutor}, {@link ReplicationEffectExecutor} and {@link ReplicaRequestTracker} execute the actions
- * that the replica's state machine requests, {@link ReplicaQueries} serves queries, and {@link ReplicaFileMaintenance}
- * maintains the files. Owned by: partition loop, except for methods marked "any thread".
+ * {@link LogEffectExecutor}, {@link ReplicationEffectExecutor} and {@link PendingProduceAndDeleteTracker} execute the
+ * actions that the replica's state machine requests, {@link LocalReplicaStateQueries} serves queries, and
+ * {@link ReplicaFileMaintenance} maintains the files. Owned by: partition loop, except for methods marked "any thread".
  */
 public final class ReplicaRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRuntime.class);
@@ -51,15 +51,15 @@ public final class ReplicaRuntime {
     private final PartitionLog log;
     private final PartitionReplica replica;
     private final StateMachineDriver<ReplicaEvent, ReplicaEffect> driver;
-    private final ReplicaRequestTracker requests;
+    private final PendingProduceAndDeleteTracker requests;
     private final LogEffectExecutor logEffects;
     private final ReplicationEffectExecutor peerEffects;
     private final ReplicaTransactionEffectExecutor transactionEffects;
-    private final FlushDriver flushes;
+    private final PartitionFlushScheduler flushes;
     private final RetentionEnforcer retention;
     private final ReplicaRemoteStorage remote;
     private final ReplicaFileMaintenance storage;
-    private final ReplicaQueries queries;
+    private final LocalReplicaStateQueries queries;
     private final ReplicaTimer timer;
     private final BrokerId broker;
     private final FollowerConsumerTracker followerReaders;
@@ -98,8 +98,8 @@ public final class ReplicaRuntime {
                 replica::on, this::execute, loopContext.loop().clock()::nowMs, core.interceptor());
         broker = spec.configuration().self();
         followerReaders = new FollowerConsumerTracker(context);
-        requests = new ReplicaRequestTracker(context);
-        flushes = new FlushDriver(context);
+        requests = new PendingProduceAndDeleteTracker(context);
+        flushes = new PartitionFlushScheduler(context);
         logEffects = new LogEffectExecutor(context, internalTopic, requests, flushes, traffic);
         peerEffects = new ReplicationEffectExecutor(context, this::leadsIn);
         driver.offloadBy(new ReplicaDiskIoOffloader(log, loop));
@@ -108,7 +108,7 @@ public final class ReplicaRuntime {
         retention = new RetentionEnforcer(context, spec.log().cleanup(), loopContext.retention());
         remote = new ReplicaRemoteStorage(context, replica, requests, flushes, retention);
         storage = new ReplicaFileMaintenance(context, replica, flushes, retention);
-        queries = new ReplicaQueries(context, replica, this::isStopped);
+        queries = new LocalReplicaStateQueries(context, replica, this::isStopped);
         timer = new ReplicaTimer(context, replica);
     }
 
@@ -210,7 +210,7 @@ public final class ReplicaRuntime {
     }
 
     /** Returns the queries that run on the replica's loop. Any thread. */
-    public ReplicaQueries queries() {
+    public LocalReplicaStateQueries queries() {
         return queries;
     }
 
@@ -273,7 +273,7 @@ public final class ReplicaRuntime {
                 remote.delete(beforeOffset, timeoutMs, callback);
             } else {
                 callback.accept(
-                        ReplicaRequestTracker.refusedDeletion(
+                        PendingProduceAndDeleteTracker.refusedDeletion(
                                 ErrorCode.POLICY_VIOLATION,
                                 name
                                         + ": with cleanup.policy=compact a record is deleted only when a newer record has the same key"));

@@ -18,12 +18,12 @@ final class ReplicaTransactionEffectExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaTransactionEffectExecutor.class);
 
     private final ReplicaContext partition;
-    private final ReplicaRequestTracker requests;
+    private final PendingProduceAndDeleteTracker requests;
     private final Consumer<ReplicaEvent> mailbox;
 
     /** {@code mailbox} takes events for the replica from any thread. */
     ReplicaTransactionEffectExecutor(
-            ReplicaContext partition, ReplicaRequestTracker requests, Consumer<ReplicaEvent> mailbox) {
+            ReplicaContext partition, PendingProduceAndDeleteTracker requests, Consumer<ReplicaEvent> mailbox) {
         this.partition = partition;
         this.requests = requests;
         this.mailbox = mailbox;

@@ -8,7 +8,7 @@ import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.ReplicationStreamKind;
-import io.lograft.broker.replica.transport.BatchByteStrings;
+import io.lograft.broker.replica.transport.BatchByteStringWrapper;
 import io.lograft.broker.replica.transport.CatchUpSendThrottle;
 import io.lograft.broker.replica.transport.ReplicaCatchUpRateLimiter;
 import io.lograft.broker.replica.transport.ReplicationMessageEncoder;
@@ -129,7 +129,7 @@ final class ReplicationEffectExecutor {
             LogReadResult.Batches batches,
             long waitMs) {
         partition.loopContext().touched(stream);
-        stream.add(messages.encode(append, BatchByteStrings.of(batches.slices())));
+        stream.add(messages.encode(append, BatchByteStringWrapper.of(batches.slices())));
         if (rateLimiters.containsKey(append.follower())) {
             rateLimiters.get(append.follower()).sent(batches.sizeBytes());
         }

@@ -18,7 +18,7 @@ final class SegmentDeleter {
 
     private final ReplicaContext partition;
     private final Deque<FileDeletionTask> deletions = new ArrayDeque<>();
-    private final BackgroundLogTaskGuard work = new BackgroundLogTaskGuard();
+    private final BackgroundLogTaskLock work = new BackgroundLogTaskLock();
 
     SegmentDeleter(ReplicaContext partition) {
         this.partition = partition;

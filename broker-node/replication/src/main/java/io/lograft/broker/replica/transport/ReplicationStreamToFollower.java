@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * The leader's end of a replication stream that a follower's broker has opened. Partition loops add messages, and
  * {@link #flush} sends them together. Thread-safe.
  */
-public final class ReplicationStreamToFollower implements BufferedMessageSender {
+public final class ReplicationStreamToFollower implements FlushableMessageStream {
     private static final int MESSAGE_BYTES_AIM = 1 << 20;
 
     private final long id;

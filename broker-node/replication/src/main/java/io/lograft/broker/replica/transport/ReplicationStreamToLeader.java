@@ -13,7 +13,7 @@ import io.lograft.proto.v1.Unfollow;
  * The follower's end of a replication stream to a leader's broker. The follower's messages need no flow control: they
  * are small, and the leader's limit on in-flight data bounds their number. Thread-safe.
  */
-public final class ReplicationStreamToLeader implements BufferedMessageSender {
+public final class ReplicationStreamToLeader implements FlushableMessageStream {
     private final long id;
     private final BrokerId leader;
     private final ReplicationStreamKind kind;

@@ -1,10 +1,10 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadCommittedResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.io.IOException;
 import java.util.Optional;
@@ -20,25 +20,29 @@ public interface FetchBatchSource {
     FetchBatchSource LOCAL = new FetchBatchSource() {
         @Override
         public LogReadResult read(
-                ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+                ReplicaRuntime partition, long offset, LogReadSizeLimit limit, long end, SegmentReadCache.Loan memory)
                 throws IOException {
             return partition.log().read(offset, limit, end, memory);
         }
 
         @Override
         public ReadCommittedResult readCommitted(
-                ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+                ReplicaRuntime partition, long offset, LogReadSizeLimit limit, long end, SegmentReadCache.Loan memory)
                 throws IOException {
             return partition.log().readCommitted(offset, limit, end, memory);
         }
     };
 
     /**
-     * Reads whole batches from an offset, with the contract of {@link PartitionLog#read(long, ReadLimit, long,
-     * ReadCache.Loan)}.
+     * Reads whole batches from an offset, with the contract of {@link PartitionLog#read(long, LogReadSizeLimit, long,
+     * SegmentReadCache.Loan)}.
      */
     LogReadResult read(
-            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            ReplicaRuntime partition,
+            long offset,
+            LogReadSizeLimit limit,
+            long endOffsetExclusive,
+            SegmentReadCache.Loan memory)
             throws IOException;
 
     /**
@@ -46,7 +50,11 @@ public interface FetchBatchSource {
      * {@link PartitionLog#readCommitted}.
      */
     ReadCommittedResult readCommitted(
-            ReplicaRuntime partition, long offset, ReadLimit limit, long endOffsetExclusive, ReadCache.Loan memory)
+            ReplicaRuntime partition,
+            long offset,
+            LogReadSizeLimit limit,
+            long endOffsetExclusive,
+            SegmentReadCache.Loan memory)
             throws IOException;
 
     /** This source for a reader that jumps from batch to batch, for which little more than one batch is prepared. */

@@ -1,19 +1,19 @@
 package io.lograft.broker.service.read;
 
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lends the pooled memory of the {@link ReadCache} to fetch responses, so that the Kafka and gRPC handlers need not
- * depend on the log packages. Thread-safe.
+ * Lends the pooled memory of the {@link SegmentReadCache} to fetch responses, so that the Kafka and gRPC handlers need
+ * not depend on the log packages. Thread-safe.
  */
 public final class FetchBufferPool {
-    private final ReadCache cache;
+    private final SegmentReadCache cache;
 
     public FetchBufferPool(long bytesMax) {
-        cache = new ReadCache(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        cache = new SegmentReadCache(bytesMax, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /**
@@ -41,9 +41,9 @@ public final class FetchBufferPool {
 
     /** The memory of one fetch response. Used by one thread at a time. */
     public static final class Loan implements AutoCloseable {
-        final ReadCache.Loan ofCache;
+        final SegmentReadCache.Loan ofCache;
 
-        private Loan(ReadCache.Loan ofCache) {
+        private Loan(SegmentReadCache.Loan ofCache) {
             this.ofCache = ofCache;
         }
 

@@ -1,6 +1,6 @@
 package io.lograft.broker.service.read;
 
-import io.lograft.broker.replica.ReadReplica;
+import io.lograft.broker.replica.ConsumerReadableReplica;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.service.PartitionLeaderLookup;
@@ -34,7 +34,7 @@ final class FollowerFetchPolicy {
         }
         return view.readReplicas().stream()
                 .filter(follower -> follower.logStartOffset() <= start.offset())
-                .map(ReadReplica::broker)
+                .map(ConsumerReadableReplica::broker)
                 .filter(follower -> isInRack(follower, start, brokers))
                 .findFirst();
     }

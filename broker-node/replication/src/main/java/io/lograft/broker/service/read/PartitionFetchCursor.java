@@ -1,9 +1,9 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.replica.FetchDecision;
 import io.lograft.broker.replica.runtime.ReplicaReadBounds;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
@@ -142,8 +142,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
      * @param hardBytesMax the limit that even the first batch must not exceed
      */
     public Batches read(int bytesMax, int hardBytesMax, FetchBufferPool.Loan loan) {
-        ReadCache.Loan memory = loan.ofCache;
-        ReadLimit size = new ReadLimit(bytesMax, hardBytesMax);
+        SegmentReadCache.Loan memory = loan.ofCache;
+        LogReadSizeLimit size = new LogReadSizeLimit(bytesMax, hardBytesMax);
         aborted = AbortedBatches.NONE;
         try {
             LogReadResult read = style == FetchStartPosition.Style.STREAM
@@ -176,7 +176,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
         return Batches.NONE;
     }
 
-    private LogReadResult readSegment(long from, ReadLimit size, ReadCache.Loan memory) throws IOException {
+    private LogReadResult readSegment(long from, LogReadSizeLimit size, SegmentReadCache.Loan memory)
+            throws IOException {
         // A follower sends its readers to the leader for what it does not have itself.
         FetchBatchSource origin = isAtFollower ? source.local() : source;
         Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
@@ -195,9 +196,10 @@ public final class PartitionFetchCursor implements AutoCloseable {
 
     /** Reads on a disk thread. Returns empty while the disk does not respond. */
     private Optional<ReadCommittedResult> readDisk(
-            FetchBatchSource origin, long from, ReadLimit size, ReadCache.Loan memory) throws IOException {
+            FetchBatchSource origin, long from, LogReadSizeLimit size, SegmentReadCache.Loan memory)
+            throws IOException {
         long end = limit();
-        ReadCache.Loan branch = memory.branch();
+        SegmentReadCache.Loan branch = memory.branch();
         try {
             Optional<ReadCommittedResult> read = partition
                     .diskThreads()
@@ -215,7 +217,8 @@ public final class PartitionFetchCursor implements AutoCloseable {
 
     /** Reads from the source at this cursor's isolation level. Any thread. */
     private ReadCommittedResult readFrom(
-            FetchBatchSource origin, long from, ReadLimit size, long end, ReadCache.Loan memory) throws IOException {
+            FetchBatchSource origin, long from, LogReadSizeLimit size, long end, SegmentReadCache.Loan memory)
+            throws IOException {
         return isolation == Isolation.COMMITTED
                 ? origin.readCommitted(partition, from, size, end, memory)
                 : new ReadCommittedResult(origin.read(partition, from, size, end, memory), List.of());

@@ -1,9 +1,9 @@
 package io.lograft.broker.service.read;
 
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -25,14 +25,15 @@ public final class SlowSource implements FetchBatchSource {
     }
 
     @Override
-    public LogReadResult read(ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+    public LogReadResult read(
+            ReplicaRuntime partition, long offset, LogReadSizeLimit limit, long end, SegmentReadCache.Loan memory)
             throws IOException {
         return LOCAL.read(partition, offset, limit, end, memory);
     }
 
     @Override
     public ReadCommittedResult readCommitted(
-            ReplicaRuntime partition, long offset, ReadLimit limit, long end, ReadCache.Loan memory)
+            ReplicaRuntime partition, long offset, LogReadSizeLimit limit, long end, SegmentReadCache.Loan memory)
             throws IOException {
         return LOCAL.readCommitted(partition, offset, limit, end, memory);
     }

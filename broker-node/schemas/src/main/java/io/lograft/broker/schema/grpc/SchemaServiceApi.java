@@ -13,7 +13,7 @@ import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.service.SchemaInUseGuard;
 import io.lograft.broker.schema.service.SchemaRegistryReadService;
 import io.lograft.broker.schema.service.SchemaRegistryWriteService;
-import io.lograft.broker.schema.store.BlockingGrpcCallRunner;
+import io.lograft.broker.schema.store.SchemaRegistryGrpcCallRunner;
 import io.lograft.broker.transport.GrpcCallerContext;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaTransfer;
@@ -46,13 +46,13 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
     private final SchemaRegistryReadService reads;
     private final SchemaRegistryWriteService changes;
     private final SchemaInUseGuard guards;
-    private final BlockingGrpcCallRunner calls;
+    private final SchemaRegistryGrpcCallRunner calls;
 
     public SchemaServiceApi(
             SchemaRegistryReadService reads,
             SchemaRegistryWriteService changes,
             SchemaInUseGuard guards,
-            BlockingGrpcCallRunner calls) {
+            SchemaRegistryGrpcCallRunner calls) {
         this.reads = reads;
         this.changes = changes;
         this.guards = guards;

@@ -46,7 +46,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
     private final LocalReplicaRegistry partitions;
     private final LeaderOffsetLookup offsets;
     private final Clock clock;
-    private final BlockingGrpcCallRunner calls;
+    private final SchemaRegistryGrpcCallRunner calls;
     private final SchemaWriterQueue turns = new SchemaWriterQueue();
 
     public SchemaLogLeaderServiceApi(
@@ -54,7 +54,7 @@ public final class SchemaLogLeaderServiceApi extends SchemaLogServiceGrpc.Schema
             LocalReplicaRegistry partitions,
             LeaderOffsetLookup offsets,
             Clock clock,
-            BlockingGrpcCallRunner calls) {
+            SchemaRegistryGrpcCallRunner calls) {
         this.image = image;
         this.partitions = partitions;
         this.offsets = offsets;

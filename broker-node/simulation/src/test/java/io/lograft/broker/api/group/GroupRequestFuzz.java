@@ -9,8 +9,8 @@ import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupKind;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
@@ -50,7 +50,7 @@ public final class GroupRequestFuzz {
                 broker.loops(),
                 () -> true,
                 metadata::image,
-                GroupSettings.DEFAULT,
+                GroupCoordinatorSettings.DEFAULT,
                 GroupRequestFuzz::create,
                 (reader, name) -> true,
                 GroupCoordinatorMemoryBudget.unlimited());

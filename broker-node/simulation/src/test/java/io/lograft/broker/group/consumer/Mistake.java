@@ -2,6 +2,7 @@ package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupOverview;
@@ -15,7 +16,6 @@ import io.lograft.broker.group.GroupRequest.CommitOffsets;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -131,7 +131,7 @@ enum Mistake {
         }
 
         @Override
-        public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+        public Optional<Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings) {
             return group.refusalToJoin(request, settings);
         }
 
@@ -178,7 +178,7 @@ enum Mistake {
         }
 
         @Override
-        public GroupSettings settings() {
+        public GroupCoordinatorSettings settings() {
             return context.settings();
         }
 

@@ -1,6 +1,7 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupMemberTimeouts;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
@@ -10,7 +11,6 @@ import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
-import io.lograft.broker.group.Subscription;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -34,7 +34,7 @@ final class SimClient {
     final String id;
     final String instanceId;
     final SortedMap<PartitionId, Reading> reads = new TreeMap<>();
-    Subscription subscription;
+    GroupMemberSubscription subscription;
     /** The coordinator has removed it, and it does not know yet; what it reads does not count. */
     boolean isRemoved;
 
@@ -230,7 +230,7 @@ final class SimClient {
         world.after(world.between(50, 200), this::work);
     }
 
-    void subscribe(Subscription next) {
+    void subscribe(GroupMemberSubscription next) {
         subscription = next;
     }
 

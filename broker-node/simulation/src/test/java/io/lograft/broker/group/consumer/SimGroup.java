@@ -1,10 +1,10 @@
 package io.lograft.broker.group.consumer;
 
 import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord.HeldPartition;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
-import io.lograft.broker.group.Subscription;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
@@ -66,15 +66,15 @@ final class SimGroup {
         return client;
     }
 
-    private Subscription anySubscription() {
+    private GroupMemberSubscription anySubscription() {
         if (isAlike) {
-            return new Subscription("", List.of(), "t[0-9]");
+            return new GroupMemberSubscription("", List.of(), "t[0-9]");
         }
         return switch (world.between(0, 3)) {
-            case 0 -> new Subscription("", List.of("t1", "t2"), "");
-            case 1 -> new Subscription("range", List.of("t1", "t3"), "");
-            case 2 -> new Subscription("", List.of("t2"), "t[34]");
-            default -> new Subscription("uniform", List.of(), "t.*");
+            case 0 -> new GroupMemberSubscription("", List.of("t1", "t2"), "");
+            case 1 -> new GroupMemberSubscription("range", List.of("t1", "t3"), "");
+            case 2 -> new GroupMemberSubscription("", List.of("t2"), "t[34]");
+            default -> new GroupMemberSubscription("uniform", List.of(), "t.*");
         };
     }
 

@@ -4,11 +4,11 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.coordinator.SimShardHost;
 import io.lograft.broker.coordinator.SimShardPartition;
 import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
 import io.lograft.broker.group.runtime.SimGroupHost;
@@ -111,7 +111,10 @@ final class SimRemoteCoordinator
 
     private GroupShard newCore() {
         return new GroupShard(
-                GroupSettings.DEFAULT, (id, kind) -> mistake.apply(new ConsumerGroup(id)), topics, name -> name);
+                GroupCoordinatorSettings.DEFAULT,
+                (id, kind) -> mistake.apply(new ConsumerGroup(id)),
+                topics,
+                name -> name);
     }
 
     @Override

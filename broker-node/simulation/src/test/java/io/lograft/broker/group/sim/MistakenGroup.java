@@ -2,6 +2,7 @@ package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.Group;
 import io.lograft.broker.group.GroupContext;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupCoordinatorTopicView;
 import io.lograft.broker.group.GroupKind;
 import io.lograft.broker.group.GroupMemberTimeouts;
@@ -22,7 +23,6 @@ import io.lograft.broker.group.GroupRequest.Join;
 import io.lograft.broker.group.GroupRequest.MemberRef;
 import io.lograft.broker.group.GroupRequest.OffsetCommit;
 import io.lograft.broker.group.GroupRequest.Sync;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.OpaqueBytes;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -153,7 +153,7 @@ final class MistakenGroup implements Group {
     }
 
     @Override
-    public Optional<Refused> refusalToJoin(GroupRequest request, GroupSettings settings) {
+    public Optional<Refused> refusalToJoin(GroupRequest request, GroupCoordinatorSettings settings) {
         return group.refusalToJoin(request, settings);
     }
 
@@ -252,7 +252,7 @@ final class MistakenGroup implements Group {
         }
 
         @Override
-        public GroupSettings settings() {
+        public GroupCoordinatorSettings settings() {
             return context.settings();
         }
 

@@ -1,12 +1,12 @@
 package io.lograft.broker.group.sim;
 
 import io.lograft.broker.group.GroupMemberIdentity;
+import io.lograft.broker.group.GroupMemberSubscription;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupRequest.MemberRef;
-import io.lograft.broker.group.Subscription;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -108,7 +108,7 @@ final class SimConsumerMember implements SimMember {
                 new GroupMemberIdentity(memberId(), place.instanceId(), place.name(), "10.0.0.1"),
                 memberEpoch,
                 place.timeouts(),
-                new Subscription(place.preference() % 2 == 0 ? "uniform" : "range", topics, ""),
+                new GroupMemberSubscription(place.preference() % 2 == 0 ? "uniform" : "range", topics, ""),
                 held,
                 maxWaitMs);
     }

@@ -3,11 +3,11 @@ package io.lograft.broker.group.sim;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.coordinator.SimShardHost;
 import io.lograft.broker.coordinator.SimShardPartition;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupRecord;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.GroupShard;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
 import io.lograft.broker.group.runtime.SimGroupHost;
@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 /** Connects the members and their checks to the real shard, whose leaders have clocks that may be wrong. */
 final class SimCoordinator
         implements SimCoordination, SimShardHost.Scenario<GroupRequest>, SimShardPartition.Observer<GroupRecord> {
-    private static final GroupSettings SETTINGS =
-            new GroupSettings(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, 7L * 24 * 3_600_000);
+    private static final GroupCoordinatorSettings SETTINGS =
+            new GroupCoordinatorSettings(1_000, 1_800_000, 10_000, 60_000, 50, 100, 4_096, 7L * 24 * 3_600_000);
 
     private final SimGroupClients groups;
     private final GroupMutation mutation;

@@ -11,14 +11,14 @@ import io.lograft.client.assign.ConsumerProtocol;
 import io.lograft.client.assign.MemberSubscription;
 import io.lograft.client.core.ClientMetadataSnapshot;
 import io.lograft.client.core.group.ClassicGroupRequest;
+import io.lograft.client.core.group.ClientFetchedGroupOffsets;
+import io.lograft.client.core.group.ClientGroupMemberCore;
+import io.lograft.client.core.group.ClientGroupMemberEffect;
+import io.lograft.client.core.group.ClientGroupMemberEvent;
+import io.lograft.client.core.group.ClientGroupMemberPort;
+import io.lograft.client.core.group.ClientGroupMemberSettings;
+import io.lograft.client.core.group.ClientGroupMemberStateMachine;
 import io.lograft.client.core.group.ConsumerAssignmentChange;
-import io.lograft.client.core.group.GroupMemberCore;
-import io.lograft.client.core.group.GroupMemberEffect;
-import io.lograft.client.core.group.GroupMemberEvent;
-import io.lograft.client.core.group.GroupMemberPort;
-import io.lograft.client.core.group.GroupMemberSettings;
-import io.lograft.client.core.group.GroupMemberStateMachine;
-import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.OffsetCommitEntry;
 import io.lograft.client.core.group.TopicSubscription;
 import io.lograft.model.ErrorCode;
@@ -39,15 +39,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A process that runs the SDK's {@link GroupMemberCore}, and is its port to simulated time, metadata and connections.
+ * A process that runs the SDK's {@link ClientGroupMemberCore}, and is its port to simulated time, metadata and
+ * connections.
  */
-final class SimSdkMember implements SimMember, GroupMemberPort {
+final class SimSdkMember implements SimMember, ClientGroupMemberPort {
     private final SimProcess process;
     private final SimPlace place;
-    private final GroupMemberSettings settings;
+    private final ClientGroupMemberSettings settings;
     private final HandoverChecker handovers;
-    private final GroupMemberStateMachine membership;
-    private final GroupMemberCore member;
+    private final ClientGroupMemberStateMachine membership;
+    private final ClientGroupMemberCore member;
     private final SimApplication application;
 
     private ClientMetadataSnapshot view = ClientMetadataSnapshot.EMPTY;
@@ -58,13 +59,13 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
 
     private int extraTopics;
 
-    SimSdkMember(SimProcess process, SimPlace place, GroupMemberSettings settings) {
+    SimSdkMember(SimProcess process, SimPlace place, ClientGroupMemberSettings settings) {
         this.process = process;
         this.place = place;
         this.settings = settings;
         this.membership = settings.newMembership(process.name());
         this.handovers = new HandoverChecker(membership, process, place.groupId());
-        this.member = new GroupMemberCore(settings, handovers, this);
+        this.member = new ClientGroupMemberCore(settings, handovers, this);
         this.application = new SimApplication(process, place.groupId(), member, this::isAdded);
     }
 
@@ -152,7 +153,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
             case ConsumerAssignmentChange.Revoked revoked ->
                 application.revoke(revoked.partitions(), givenUp -> {
                     handovers.expect(
-                            new GroupMemberEvent.RevocationCompleted(revoked.incarnation(), revoked.partitions()),
+                            new ClientGroupMemberEvent.RevocationCompleted(revoked.incarnation(), revoked.partitions()),
                             givenUp);
                     if (process.mutation() == GroupMutation.HANDOVER_NOT_HELD) {
                         givenUp.forEach(
@@ -185,7 +186,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
 
     @Override
     public long idleSinceMs() {
-        return GroupMemberEvent.Tick.POLLING;
+        return ClientGroupMemberEvent.Tick.POLLING;
     }
 
     @Override
@@ -197,7 +198,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
     public void leave(Runnable then) {
         application.revokeAll(givenUp -> {
             isReading = false;
-            handovers.expect(GroupMemberEvent.Unsubscribed.INSTANCE, givenUp);
+            handovers.expect(ClientGroupMemberEvent.Unsubscribed.INSTANCE, givenUp);
             member.unsubscribe(then);
         });
     }
@@ -216,13 +217,13 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
 
     @Override
     public void heartbeat(
-            String memberId, GroupMemberEffect.Send send, long timeoutMs, Consumer<GroupMemberEvent> done) {
+            String memberId, ClientGroupMemberEffect.Send send, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
         GroupRequest request = new GroupRequest.ConsumerHeartbeat(
                 place.groupId(),
                 identity(memberId),
                 send.memberEpoch(),
                 place.timeouts(),
-                new io.lograft.broker.group.Subscription(
+                new io.lograft.broker.group.GroupMemberSubscription(
                         settings.assignor(),
                         send.subscription().topics(),
                         send.subscription().pattern()),
@@ -231,14 +232,14 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
         caller(send.number(), timeoutMs, done).ask(request, reply -> {
             if (!(reply instanceof GroupReply.Assigned assigned)) {
                 // It has left.
-                return new GroupMemberEvent.HeartbeatAccepted(
-                        send.number(), GroupMemberStateMachine.NO_EPOCH, Set.of(), 1);
+                return new ClientGroupMemberEvent.HeartbeatAccepted(
+                        send.number(), ClientGroupMemberStateMachine.NO_EPOCH, Set.of(), 1);
             }
             tookAll(assigned.memberEpoch(), assigned.assignment());
-            if (send.memberEpoch() == GroupMemberStateMachine.NO_EPOCH) {
+            if (send.memberEpoch() == ClientGroupMemberStateMachine.NO_EPOCH) {
                 process.mayLoseCoordinator();
             }
-            return new GroupMemberEvent.HeartbeatAccepted(
+            return new ClientGroupMemberEvent.HeartbeatAccepted(
                     send.number(), assigned.memberEpoch(), assigned.assignment(), assigned.heartbeatIntervalMs());
         });
     }
@@ -250,16 +251,16 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
 
     /** Sends a request whose outcome is an event of the membership. */
     private interface Caller {
-        void ask(GroupRequest request, Function<GroupReply, GroupMemberEvent> answered);
+        void ask(GroupRequest request, Function<GroupReply, ClientGroupMemberEvent> answered);
     }
 
-    private Caller caller(long number, long timeoutMs, Consumer<GroupMemberEvent> done) {
+    private Caller caller(long number, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
         return (request, answered) -> process.send(
                 request,
                 timeoutMs,
                 reply -> done.accept(
                         reply instanceof Refused refused
-                                ? new GroupMemberEvent.Refused(number, failure(refused))
+                                ? new ClientGroupMemberEvent.Refused(number, failure(refused))
                                 : answered.apply(reply)));
     }
 
@@ -268,7 +269,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
     }
 
     @Override
-    public void call(GroupMemberEffect.Call effect, long timeoutMs, Consumer<GroupMemberEvent> done) {
+    public void call(ClientGroupMemberEffect.Call effect, long timeoutMs, Consumer<ClientGroupMemberEvent> done) {
         long number = effect.number();
         ClassicGroupRequest call = effect.call();
         Caller caller = caller(number, timeoutMs, done);
@@ -291,12 +292,13 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
                 Set<PartitionId> ids = new TreeSet<>();
                 partitions.forEach(partition -> ids.add(SimTopic.partition(partition.partition())));
                 tookAll(sync.generation(), ids);
-                return new GroupMemberEvent.Synced(number, partitions);
+                return new ClientGroupMemberEvent.Synced(number, partitions);
             });
         } else if (call instanceof ClassicGroupRequest.Heartbeat heartbeat) {
             MemberRef self = new MemberRef(heartbeat.memberId(), place.instanceId(), heartbeat.generation());
             caller.ask(
-                    new GroupRequest.Heartbeat(place.groupId(), self), reply -> new GroupMemberEvent.Accepted(number));
+                    new GroupRequest.Heartbeat(place.groupId(), self),
+                    reply -> new ClientGroupMemberEvent.Accepted(number));
         } else if (call instanceof ClassicGroupRequest.Describe) {
             caller.ask(new GroupRequest.Describe(place.groupId()), reply -> {
                 List<TopicPartition> partitions = new ArrayList<>();
@@ -305,15 +307,17 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
                         .members()
                         .forEach(member ->
                                 SimSdkKind.assignment(member.assignment()).forEach(partitions::add));
-                return new GroupMemberEvent.Described(number, partitions);
+                return new ClientGroupMemberEvent.Described(number, partitions);
             });
         } else if (call instanceof ClassicGroupRequest.Leave leave) {
             MemberRef self = new MemberRef(leave.memberId(), place.instanceId(), -1);
-            caller.ask(new GroupRequest.Leave(place.groupId(), self), reply -> new GroupMemberEvent.Accepted(number));
+            caller.ask(
+                    new GroupRequest.Leave(place.groupId(), self),
+                    reply -> new ClientGroupMemberEvent.Accepted(number));
         }
     }
 
-    private GroupMemberEvent joined(long number, GroupReply.Joined joined) {
+    private ClientGroupMemberEvent joined(long number, GroupReply.Joined joined) {
         process.mayLoseCoordinator();
         Map<String, MemberSubscription> members = new HashMap<>();
         joined.members().forEach(member -> {
@@ -322,7 +326,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
             members.put(
                     member.memberId(), member.instanceId().isEmpty() ? told : told.withInstanceId(member.instanceId()));
         });
-        return new GroupMemberEvent.Joined(
+        return new ClientGroupMemberEvent.Joined(
                 number,
                 joined.generationId(),
                 joined.protocolName(),
@@ -335,7 +339,8 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
     // ---- offsets
 
     @Override
-    public void fetchOffsets(List<TopicId> needed, long timeoutMs, BiConsumer<GroupOffsets, Failure> done) {
+    public void fetchOffsets(
+            List<TopicId> needed, long timeoutMs, BiConsumer<ClientFetchedGroupOffsets, Failure> done) {
         process.send(new GroupRequest.FetchOffsets(place.groupId()), timeoutMs, reply -> {
             if (reply instanceof Refused refused) {
                 done.accept(null, failure(refused));
@@ -348,7 +353,9 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
                 committedAtMs.put(partition, offset.committedAtMs());
             });
             boolean isIgnored = process.mutation() == GroupMutation.OFFSETS_NOT_FETCHED;
-            done.accept(isIgnored ? GroupOffsets.NONE : GroupOffsets.of(points, committedAtMs), null);
+            done.accept(
+                    isIgnored ? ClientFetchedGroupOffsets.NONE : ClientFetchedGroupOffsets.of(points, committedAtMs),
+                    null);
         });
     }
 
@@ -401,7 +408,7 @@ final class SimSdkMember implements SimMember, GroupMemberPort {
 
     @Override
     public boolean isSettled() {
-        return membership.memberEpoch() != GroupMemberStateMachine.NO_EPOCH && application.isReady();
+        return membership.memberEpoch() != ClientGroupMemberStateMachine.NO_EPOCH && application.isReady();
     }
 
     @Override

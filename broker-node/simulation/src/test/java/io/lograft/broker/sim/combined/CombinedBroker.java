@@ -16,8 +16,8 @@ import io.lograft.broker.cluster.ClusterTaskRunner;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupKind;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.group.service.GroupCoordinatorService;
@@ -184,7 +184,7 @@ final class CombinedBroker {
                 loops,
                 member.clocks()::isTrusted,
                 session::image,
-                GroupSettings.DEFAULT,
+                GroupCoordinatorSettings.DEFAULT,
                 (groupId, kind) -> kind == GroupKind.SHARE ? new ShareGroup(groupId) : new ClassicGroup(groupId),
                 (user, topic) -> true,
                 GroupCoordinatorMemoryBudget.unlimited());

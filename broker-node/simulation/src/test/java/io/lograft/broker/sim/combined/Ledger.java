@@ -3,7 +3,7 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.RemoteExtent;
-import io.lograft.metadata.control.RestoreCommandHandler;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
@@ -148,7 +148,7 @@ final class Ledger {
                         partition, now.remote().log(partition).extent().endOffset()));
         for (TopicImage topic : now.hostedTopics()) {
             boolean isBack = kinds.putIfAbsent(topic.id(), topic.name()) != null
-                    && RestoreCommandHandler.isNew(before, topic.id());
+                    && RestoreMetadataCommandHandler.isNew(before, topic.id());
             if (before.remote().isRestorable(topic.id()) && !topic.isSealed()) {
                 undeletions.merge(topic.id(), 1, Integer::sum);
                 run.tally()

@@ -6,7 +6,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.mirror.SourceClusterClient;
-import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
+import io.lograft.broker.mirror.runtime.GrpcMirrorTargetClusterClient;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorLoop;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
@@ -161,7 +161,7 @@ final class MirrorHost implements MirrorTargetClusterClient {
     }
 
     private MirrorTargetClusterClient overGrpc() {
-        return new GrpcMirrorPeers(
+        return new GrpcMirrorTargetClusterClient(
                 broker.groups(), broker.queues(), broker.process().member().peers());
     }
 

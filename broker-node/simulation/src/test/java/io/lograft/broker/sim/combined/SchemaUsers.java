@@ -3,10 +3,10 @@ package io.lograft.broker.sim.combined;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.broker.access.RequestFailedException;
-import io.lograft.broker.app.remote.SchemaBackups;
+import io.lograft.broker.app.remote.SchemaRegistryBackupAdapter;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.SchemaBackupWriter;
-import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.format.SchemaRegistryBackupFile;
 import io.lograft.broker.schema.registry.CachingSchemaParser;
 import io.lograft.broker.schema.registry.SchemaRegistrationRequest;
 import io.lograft.broker.schema.registry.SchemaRegistryImage;
@@ -106,16 +106,18 @@ final class SchemaUsers implements CombinedPart {
         AtomicReference<SchemaRegistryImage> copy = new AtomicReference<>(SchemaRegistryImage.EMPTY);
         Runnable read = () -> copy.set(log(in));
         context.loop().scheduleEvery(1_000, read);
-        return SchemaBackups.series(context, copy::get, () -> CompletableFuture.runAsync(read, context.loop()));
+        return SchemaRegistryBackupAdapter.series(
+                context, copy::get, () -> CompletableFuture.runAsync(read, context.loop()));
     }
 
     /** As in a broker, the first change creates the registry's topic. */
-    CompletableFuture<Void> restore(CombinedCluster in, CombinedBroker broker, SchemasBackup saved, int jumpCount) {
+    CompletableFuture<Void> restore(
+            CombinedCluster in, CombinedBroker broker, SchemaRegistryBackupFile saved, int jumpCount) {
         return broker.topic(InternalTopic.SCHEMAS).find("").thenAccept(leader -> {
             if (leader instanceof LeaderLookupResult.Missing(Failure failure)) {
                 throw new RequestFailedException(failure);
             }
-            SchemaBackups.restore(saved, jumpCount, rule -> change(in, rule));
+            SchemaRegistryBackupAdapter.restore(saved, jumpCount, rule -> change(in, rule));
         });
     }
 

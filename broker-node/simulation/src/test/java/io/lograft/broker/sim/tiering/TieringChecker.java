@@ -2,7 +2,7 @@ package io.lograft.broker.sim.tiering;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.remote.format.RemoteManifest;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -142,8 +142,8 @@ public final class TieringChecker {
     public void localStartMoves(ReplicaWatch replica, long offset) {
         Tier tier = tier(replica.partition());
         RemoteLogConfigAndRange known = replica.runtime().remote().spec();
-        boolean isOrdinary =
-                cluster.compacts() || (known.config().mode() != TierConfig.Mode.COPY && !known.hasManifest());
+        boolean isOrdinary = cluster.compacts()
+                || (known.config().mode() != TopicTieredStorageConfig.Mode.COPY && !known.hasManifest());
         if (isOrdinary && replica.core().isLeader()) {
             tier.droppedBelow = Math.max(tier.droppedBelow, offset);
         }

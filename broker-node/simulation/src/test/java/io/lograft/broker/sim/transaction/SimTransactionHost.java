@@ -5,9 +5,9 @@ import io.lograft.broker.app.member.BrokerReplicationStack;
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupCoordinatorSettings;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
-import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinatorRuntime;
 import io.lograft.broker.group.service.GroupCoordinatorService;
@@ -64,7 +64,7 @@ public final class SimTransactionHost {
                 loops,
                 member.clocks()::isTrusted,
                 this::image,
-                GroupSettings.DEFAULT,
+                GroupCoordinatorSettings.DEFAULT,
                 (groupId, kind) -> new ClassicGroup(groupId),
                 (reader, topic) -> true,
                 GroupCoordinatorMemoryBudget.unlimited());

@@ -1,9 +1,9 @@
 package io.lograft.broker.sim.transaction;
 
 import io.lograft.broker.log.LogReadResult;
+import io.lograft.broker.log.LogReadSizeLimit;
 import io.lograft.broker.log.ReadCommittedResult;
-import io.lograft.broker.log.ReadLimit;
-import io.lograft.broker.log.cache.ReadCache;
+import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.sim.ReplicaWatch;
 import io.lograft.broker.sim.SimBatch;
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * replicas are told. After an unclean election none of this is promised, and it checks nothing more.
  */
 public final class TransactionChecker {
-    private static final ReadLimit READ_LIMIT = new ReadLimit(1 << 12, Integer.MAX_VALUE);
+    private static final LogReadSizeLimit READ_LIMIT = new LogReadSizeLimit(1 << 12, Integer.MAX_VALUE);
 
     private record Place(PartitionId partition, long baseOffset) {}
 
@@ -149,7 +149,7 @@ public final class TransactionChecker {
 
     private static ReadCommittedResult readCommitted(ReplicaWatch replica, long offset, long stableOffset) {
         try {
-            return replica.log().real().readCommitted(offset, READ_LIMIT, stableOffset, ReadCache.unshared());
+            return replica.log().real().readCommitted(offset, READ_LIMIT, stableOffset, SegmentReadCache.unshared());
         } catch (IOException failed) {
             throw Invariant.R6.broken(replica + " cannot be read: " + failed);
         }

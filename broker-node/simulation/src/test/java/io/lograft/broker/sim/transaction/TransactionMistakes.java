@@ -1,6 +1,6 @@
 package io.lograft.broker.sim.transaction;
 
-import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.replica.ReplicaEffect;
@@ -52,14 +52,14 @@ public final class TransactionMistakes {
     }
 
     /** A producer as the leader sees it. */
-    public static ProducerStatus seen(Mutation mutation, ProducerStatus real) {
+    public static PartitionProducerStatus seen(Mutation mutation, PartitionProducerStatus real) {
         return mutation == Mutation.MARKER_NUMBERS_IGNORED
-                ? new ProducerStatus(
+                ? new PartitionProducerStatus(
                         real.producerId(),
                         real.epoch(),
                         real.lastSequence(),
                         real.timestampMs(),
-                        ProducerStatus.NONE,
+                        PartitionProducerStatus.NONE,
                         real.openOffset(),
                         real.openedMs())
                 : real;

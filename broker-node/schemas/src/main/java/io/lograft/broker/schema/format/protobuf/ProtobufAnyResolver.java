@@ -99,7 +99,7 @@ final class ProtobufAnyResolver {
         } else {
             ProtobufPayloadValidator.check(
                     type, bytes.asReadOnlyByteBuffer(), ProtobufPayloadValidator.Purpose.DECODING);
-            content = printable(new ProtobufMessage(type, bytes.asReadOnlyByteBuffer()).parsed(), depth + 1);
+            content = printable(new ProtobufRecordPayload(type, bytes.asReadOnlyByteBuffer()).parsed(), depth + 1);
         }
         // The printer demands a slash, which some serializers leave out.
         return any.toBuilder()

@@ -127,12 +127,12 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
 
     @Override
     public String recordName(SchemaEnvelope envelope) throws IOException {
-        return ProtobufMessage.typeOf(file, envelope).getFullName();
+        return ProtobufRecordPayload.typeOf(file, envelope).getFullName();
     }
 
     @Override
     public void check(SchemaEnvelope envelope) throws IOException {
-        ProtobufMessage.resolve(file, envelope, ProtobufPayloadValidator.Purpose.VALIDATION);
+        ProtobufRecordPayload.resolve(file, envelope, ProtobufPayloadValidator.Purpose.VALIDATION);
     }
 
     @Override
@@ -142,7 +142,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
 
     /** Throws if the payload does not fit the schema to its last byte. */
     public Message messageOf(SchemaEnvelope envelope) throws IOException {
-        return ProtobufMessage.resolve(file, envelope, ProtobufPayloadValidator.Purpose.DECODING)
+        return ProtobufRecordPayload.resolve(file, envelope, ProtobufPayloadValidator.Purpose.DECODING)
                 .parsed();
     }
 
@@ -178,7 +178,7 @@ public final class ProtobufSchema extends ParsedSchema implements PayloadJsonRen
                 .merge(CanonicalJson.parseRecord(json).toString(), message);
         ByteBuffer bytes = ByteBuffer.wrap(message.buildPartial().toByteArray());
         ProtobufPayloadValidator.check(type, bytes, ProtobufPayloadValidator.Purpose.VALIDATION);
-        return new ProtobufMessage(type, bytes).withPath();
+        return new ProtobufRecordPayload(type, bytes).withPath();
     }
 
     @Override

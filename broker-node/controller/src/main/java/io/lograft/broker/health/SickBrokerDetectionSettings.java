@@ -1,0 +1,32 @@
+package io.lograft.broker.health;
+
+import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.HealthSettingTable;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.BrokerId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/**
+ * The settings for detecting sick brokers, which are running but impaired, for example by a hung or slow disk. They
+ * consist of the time thresholds, and of whether the controller acts on a diagnosis. {@link HealthSettingTable} defines
+ * them.
+ */
+public record SickBrokerDetectionSettings(boolean acts, long stallMs, long slowFsyncMs, long probationMs) {
+    /** The settings of one broker, which was started with the values that {@code configured} gives. */
+    public static SickBrokerDetectionSettings of(
+            ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
+        Function<Setting<?>, String> text = setting ->
+                DynamicSettings.ofBroker(image, broker, setting, configured).orElseThrow();
+        ToLongFunction<Setting<Duration>> ms =
+                setting -> setting.read(text.apply(setting)).toMillis();
+        return new SickBrokerDetectionSettings(
+                text.apply(HealthSettingTable.MODE).equalsIgnoreCase("act"),
+                ms.applyAsLong(HealthSettingTable.STALL),
+                ms.applyAsLong(HealthSettingTable.SLOW_FSYNC),
+                ms.applyAsLong(HealthSettingTable.PROBATION));
+    }
+}

@@ -1,0 +1,130 @@
+package io.lograft.broker.group.runtime;
+
+import io.lograft.broker.group.GroupCoordinatorTopicView;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.EpochStart;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+/**
+ * Gives the group coordinator the topics and partitions of one snapshot of the cluster metadata. Only leader epochs
+ * come from the newest metadata, because an election creates no new instance. The list of topic names is built on first
+ * use; all other fields are immutable.
+ */
+final class GroupCoordinatorTopicSnapshot implements GroupCoordinatorTopicView {
+    private final ClusterImage image;
+    private final Supplier<ClusterImage> newest;
+    private final BiPredicate<String, String> mayRead;
+    private volatile List<String> names;
+
+    /** {@code newest} is needed only for leader epochs, as an election makes no new catalog. */
+    GroupCoordinatorTopicSnapshot(
+            ClusterImage image, Supplier<ClusterImage> newest, BiPredicate<String, String> mayRead) {
+        this.newest = newest;
+        this.mayRead = mayRead;
+        this.image = image;
+    }
+
+    @Override
+    public List<String> names() {
+        List<String> known = names;
+        if (known == null) {
+            known = image.topics().stream()
+                    .filter(topic -> !topic.internal())
+                    .map(TopicImage::name)
+                    .sorted()
+                    .toList();
+            names = known;
+        }
+        return known;
+    }
+
+    @Override
+    public Optional<Topic> find(String name) {
+        return image.topic(name)
+                .filter(topic -> !topic.internal())
+                .map(topic ->
+                        new Topic(topic.id(), topic.name(), topic.partitions().size()));
+    }
+
+    @Override
+    public boolean exists(TopicId id) {
+        return image.topic(id).isPresent();
+    }
+
+    @Override
+    public boolean exists(PartitionId partition) {
+        return image.topic(partition.topic())
+                .filter(topic -> partition.partition() < topic.partitions().size())
+                .isPresent();
+    }
+
+    @Override
+    public OptionalLong restorableEnd(PartitionId partition) {
+        if (image.isRestorableWithoutLoss(partition.topic())) {
+            return OptionalLong.of(Long.MAX_VALUE);
+        }
+        return image.remote().isRestorable(partition.topic())
+                ? OptionalLong.of(image.remote().log(partition).extent().endOffset())
+                : OptionalLong.empty();
+    }
+
+    @Override
+    public int leaderEpoch(PartitionId partition) {
+        if (!supports(Feature.RESTORE_EPOCHS)) {
+            return -1;
+        }
+        // An offset that is committed before the groups hear of a restore must count as one from before it.
+        ClusterImage now = newest.get();
+        ClusterImage known = restoredEpoch(now, partition) == restoredEpoch(image, partition)
+                        && now.partition(partition).isPresent()
+                ? now
+                : image;
+        return known.partition(partition).map(PartitionImage::leaderEpoch).orElse(-1);
+    }
+
+    private static int restoredEpoch(ClusterImage in, PartitionId partition) {
+        return in.topic(partition.topic()).map(TopicImage::restoredEpoch).orElse(0);
+    }
+
+    @Override
+    public OptionalLong restoredEnd(PartitionId partition, int leaderEpoch) {
+        int restoredEpoch = restoredEpoch(image, partition);
+        if (restoredEpoch == 0 || leaderEpoch >= restoredEpoch) {
+            return OptionalLong.empty();
+        }
+        RemoteExtent uploaded = image.remote().log(partition).extent();
+        int lastKept = leaderEpoch < 0 ? restoredEpoch - 1 : leaderEpoch;
+        // The coordinator may not have heard of an election. Each restore leaves an epoch out, so the next one is none.
+        for (EpochStart later : uploaded.epochs()) {
+            if (later.epoch() == lastKept + 1 && later.epoch() < restoredEpoch) {
+                lastKept++;
+            }
+        }
+        return OptionalLong.of(uploaded.endOfEpoch(lastKept));
+    }
+
+    @Override
+    public long uploadedEnd(PartitionId partition, int leaderEpoch) {
+        return image.remote().log(partition).extent().endOfEpoch(leaderEpoch);
+    }
+
+    @Override
+    public boolean isReadable(String reader, String topic) {
+        return reader.isEmpty() || mayRead.test(reader, topic);
+    }
+
+    @Override
+    public boolean supports(Feature feature) {
+        return image.supports(feature);
+    }
+}

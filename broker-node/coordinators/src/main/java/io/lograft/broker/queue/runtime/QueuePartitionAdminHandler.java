@@ -1,0 +1,170 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.queue.QueueAdminResult;
+import io.lograft.broker.queue.QueueClockReading;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.QueuePartitionStatus;
+import io.lograft.broker.queue.partition.QueueStateHeader;
+import io.lograft.broker.queue.service.DeadLetterTopicConfigRules;
+import io.lograft.broker.replica.runtime.ReplicaReadBounds;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueueReset;
+import java.util.function.Consumer;
+
+/**
+ * Runs an admin operation, such as describe, reset or delete, for one partition of a queue (share group), on the
+ * partition's leader. Resets and deletions replace the queue's stored state. They too run on the leader, so that it
+ * drops its in-memory copy of that state.
+ *
+ * <p>Owned by: the queue's event loop.
+ */
+final class QueuePartitionAdminHandler {
+    private final QueueScheduler queue;
+    private final PartitionId partition;
+    private final Consumer<QueueAdminResult> respond;
+
+    QueuePartitionAdminHandler(QueueScheduler queue, PartitionId partition, Consumer<QueueAdminResult> respond) {
+        this.queue = queue;
+        this.partition = partition;
+        this.respond = respond;
+    }
+
+    void run(QueuePartitionAdminOperation command) {
+        if (command instanceof QueuePartitionAdminOperation.Start
+                || command instanceof QueuePartitionAdminOperation.Reset) {
+            queue.find(partition, this::refused).ifPresent(term -> {
+                if (isLoop(term)) {
+                    respond.accept(QueueAdminResult.refused(
+                            ErrorCode.INVALID_CONFIG,
+                            DeadLetterTopicConfigRules.loopError(queue.policy().deadLetterTopic())));
+                } else {
+                    carryOut(command);
+                }
+            });
+        } else {
+            carryOut(command);
+        }
+    }
+
+    /**
+     * Returns true if the queue would read its own dead-letter topic. A restore is exempt, because a backup of 0.3.0
+     * may contain such a loop. Workers get no records from it.
+     */
+    private boolean isLoop(QueuePartitionLeadership term) {
+        return term.partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())
+                && !term.image().remote().isBeingRestored();
+    }
+
+    private void carryOut(QueuePartitionAdminOperation command) {
+        switch (command) {
+            case QueuePartitionAdminOperation.Reset reset
+            when reset.offset() < 0 ->
+                respond.accept(QueueAdminResult.refused(
+                        ErrorCode.INVALID_REQUEST, "the offset " + reset.offset() + " is negative"));
+            case QueuePartitionAdminOperation.Redrive redrive
+            when redrive.offsets().size() > QueuePartitionAdminOperation.Redrive.OFFSETS_MAX ->
+                respond.accept(QueueAdminResult.refused(
+                        ErrorCode.INVALID_REQUEST,
+                        "one command redrives " + QueuePartitionAdminOperation.Redrive.OFFSETS_MAX
+                                + " records at most"));
+            case QueuePartitionAdminOperation.Reset reset ->
+                queue.find(partition, this::refused).ifPresent(term -> reset(term, reset.offset()));
+            case QueuePartitionAdminOperation.Delete delete ->
+                queue.find(partition, this::refused)
+                        .ifPresent(term -> replace(term, ByteString.EMPTY, QueuePartitionStatus.NOT_STARTED));
+            case QueuePartitionAdminOperation.Start start ->
+                queue.find(partition, this::refused).ifPresent(term -> start(term, start));
+            default -> queue.withState(partition, false, (loaded, time) -> run(command, loaded, time), this::refused);
+        }
+    }
+
+    /** A topic that was restored under another name has state already, but the queue does not list it yet. */
+    private void start(QueuePartitionLeadership term, QueuePartitionAdminOperation.Start start) {
+        queue.withState(
+                partition,
+                true,
+                (loaded, time) -> {
+                    QueueAdminResult report = loaded.core.run(start, loaded.blockedReason(time), time);
+                    enrol(term, () -> respond.accept(report));
+                },
+                this::refused);
+    }
+
+    private void enrol(QueuePartitionLeadership term, Runnable then) {
+        term.topicRegistration()
+                .ifPresentOrElse(
+                        enrolment -> sendToStore(term, enrolment, then),
+                        () -> respond.accept(
+                                QueueAdminResult.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
+    }
+
+    private void run(QueuePartitionAdminOperation command, QueuePartitionRuntime loaded, QueueClockReading time) {
+        QueueAdminResult report = loaded.core.run(command, loaded.blockedReason(time), time);
+        if (report.changedCount() == 0) {
+            respond.accept(report);
+        } else {
+            loaded.writer.whenStored((code, message) ->
+                    respond.accept(code == ErrorCode.NONE ? report : QueueAdminResult.refused(code, message)));
+        }
+    }
+
+    private void refused(Failure why) {
+        respond.accept(
+                why.code() == ErrorCode.NONE
+                        ? QueueAdminResult.of(queue.statusBeforeStart(partition))
+                        : QueueAdminResult.refused(why.code(), why.message()));
+    }
+
+    private void reset(QueuePartitionLeadership term, long askedOffset) {
+        ReplicaReadBounds view = term.partition.view();
+        long offset = Math.max(askedOffset, view.logStartOffset());
+        long endOffset = Math.max(offset, view.highWatermark());
+        int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
+        ByteString state = ByteString.copyFrom(
+                QueueStateHeader.at(offset, epoch, queue.policy().rules()).encode());
+        QueuePartitionStatus status = new QueuePartitionStatus(
+                offset,
+                endOffset,
+                term.partition.gaps().countBetween(offset, endOffset),
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                "",
+                0);
+        enrol(term, () -> replace(term, state, status));
+    }
+
+    private void replace(QueuePartitionLeadership term, ByteString state, QueuePartitionStatus status) {
+        QueueReset.Builder reset = QueueReset.newBuilder()
+                .setLeaderEpoch(term.epoch)
+                .setMetadataIndex(term.image().index())
+                .setState(state);
+        sendToStore(term, term.newRequest().setReset(reset).build(), () -> respond.accept(QueueAdminResult.of(status)));
+    }
+
+    private void sendToStore(QueuePartitionLeadership term, AskAboutQueueRequest request, Runnable then) {
+        var unused = term.context
+                .peers()
+                .sendToStoreWithRetries(request)
+                .thenAccept(response -> term.loop.execute(() -> {
+                    // Also after a failure, as the store may have taken the request all the same.
+                    if (request.hasReset()) {
+                        QueueScheduler.of(term.context, queue.name()).drop(partition);
+                    }
+                    if (response.hasFailure()) {
+                        respond.accept(QueuePeerMessageCodec.report(response));
+                    } else {
+                        then.run();
+                    }
+                }));
+    }
+}

@@ -1,0 +1,165 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.broker.access.RequestFailedException;
+import io.lograft.broker.group.service.GroupCoordinatorService;
+import io.lograft.broker.mirror.MirrorFailures;
+import io.lograft.broker.mirror.SourceClusterClient;
+import io.lograft.broker.queue.QueuePartitionAdminOperation;
+import io.lograft.broker.queue.service.QueueOperations;
+import io.lograft.broker.transport.LeaderLookupResult;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.CommitOffsetsRequest;
+import io.lograft.proto.v1.CommittedOffset;
+import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.DescribeQueueRequest;
+import io.lograft.proto.v1.Failure;
+import io.lograft.proto.v1.FetchOffsetsRequest;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.QueuePartitionReport;
+import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.ReportCopiesRequest;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.ResetQueueRequest;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
+import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.RemoteError;
+import io.lograft.wire.WireBytes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Sends a mirror's requests to the brokers of this cluster over gRPC. Implements {@link MirrorTargetClusterClient}. */
+public record GrpcMirrorTargetClusterClient(GroupCoordinatorService groups, QueueOperations queues, PeerCalls peers)
+        implements MirrorTargetClusterClient {
+    private static final long REPORT_MS = 2_000;
+    private static final long GROUP_MS = 10_000;
+    private static final long VERIFY_MS = 60_000;
+
+    @Override
+    public CompletableFuture<ReportCopiesResponse> report(BrokerId broker, String mirror) {
+        return call(
+                new LeaderLookupResult.Found(broker),
+                MirrorServiceGrpc.getReportCopiesMethod(),
+                ReportCopiesRequest.newBuilder().setName(mirror).build(),
+                REPORT_MS);
+    }
+
+    @Override
+    public CompletableFuture<VerifyMirrorResponse> verify(BrokerId leader, VerifyMirrorRequest request) {
+        return call(
+                new LeaderLookupResult.Found(leader), MirrorServiceGrpc.getVerifyMirrorMethod(), request, VERIFY_MS);
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, Long>> committed(String group) {
+        FetchOffsetsRequest request =
+                FetchOffsetsRequest.newBuilder().setGroupId(group).build();
+        return callCoordinator(group, GroupServiceGrpc.getFetchOffsetsMethod(), request)
+                .thenApply(response -> {
+                    Map<PartitionId, Long> offsets = new HashMap<>();
+                    response.getOffsetsList()
+                            .forEach(offset -> offsets.put(
+                                    new PartitionId(
+                                            TopicId.fromBytes(
+                                                    offset.getTopicId().toByteArray()),
+                                            offset.getPartition()),
+                                    offset.getOffset()));
+                    return offsets;
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceClusterClient.Position> offsets) {
+        CommitOffsetsRequest.Builder commit =
+                CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
+        offsets.forEach((partition, position) -> commit.addOffsets(CommittedOffset.newBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition())
+                .setOffset(position.offset())
+                // The source's epoch means nothing here. If it were higher, Kafka's consumers would wait for it.
+                .setLeaderEpoch(-1)
+                .setMetadata(position.metadata())));
+        return callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
+                .thenAccept(response -> {
+                    for (CommittedOffset result : response.getResultsList()) {
+                        if (result.hasFailure()) {
+                            throw refusal(result.getFailure());
+                        }
+                    }
+                });
+    }
+
+    @Override
+    public CompletableFuture<List<String>> prepareQueue(String queue) {
+        DescribeQueueRequest describe =
+                DescribeQueueRequest.newBuilder().setQueue(queue).build();
+        CreateQueueRequest create =
+                CreateQueueRequest.newBuilder().setQueue(queue).build();
+        return callCoordinator(queue, QueueServiceGrpc.getDescribeQueueMethod(), describe)
+                .<List<String>>thenApply(found -> {
+                    if (found.getMembersCount() > 0) {
+                        throw new RequestFailedException(ErrorCode.GROUP_NOT_EMPTY, "the queue has workers");
+                    }
+                    return found.getTopicsList();
+                })
+                .exceptionallyCompose(failure -> MirrorFailures.of(failure).code() == ErrorCode.UNKNOWN_GROUP
+                        ? callCoordinator(queue, QueueServiceGrpc.getCreateQueueMethod(), create)
+                                .thenApply(created -> List.<String>of())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    @Override
+    public CompletableFuture<Long> queueStart(String queue, PartitionId partition) {
+        return queues.command(queue, partition, new QueuePartitionAdminOperation.Describe())
+                .thenApply(report -> {
+                    if (report.error() != ErrorCode.NONE) {
+                        throw new RequestFailedException(report.error(), report.message());
+                    }
+                    return report.status().startOffset();
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> resetQueue(String queue, Map<PartitionId, Long> starts) {
+        ResetQueueRequest.Builder reset = ResetQueueRequest.newBuilder().setQueue(queue);
+        starts.forEach((partition, offset) -> reset.addPositionsBuilder()
+                .setOffset(offset)
+                .getPartitionBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition()));
+        return callCoordinator(queue, QueueServiceGrpc.getResetQueueMethod(), reset.build())
+                .thenAccept(response -> {
+                    for (QueuePartitionReport report : response.getReportsList()) {
+                        if (report.hasFailure()) {
+                            throw refusal(report.getFailure());
+                        }
+                    }
+                });
+    }
+
+    private static RequestFailedException refusal(Failure failure) {
+        return new RequestFailedException(ErrorCodes.read(failure));
+    }
+
+    private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
+        return groups.find(group).thenCompose(coordinator -> call(coordinator, method, request, GROUP_MS));
+    }
+
+    /** Fails with a {@link RequestFailedException}. */
+    private <Q, R> CompletableFuture<R> call(
+            LeaderLookupResult destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        return peers.callAsBroker(destination, method, request, timeoutMs).exceptionally(failure -> {
+            RemoteError error = GrpcErrors.of(failure);
+            throw new RequestFailedException(error.failure());
+        });
+    }
+}

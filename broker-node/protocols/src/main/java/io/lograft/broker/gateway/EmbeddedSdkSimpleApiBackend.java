@@ -1,0 +1,269 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.broker.access.CallerIdentity;
+import io.lograft.broker.concurrent.Lazy;
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerOptions;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.RecordMetadata;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
+import io.lograft.model.Isolation;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.proto.v1.TransactRequest;
+import io.lograft.proto.v1.TransactResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Implements the reads and writes of the simple API, the gRPC service for clients that use generated stubs instead of
+ * an SDK. It does so by running the Java SDK inside the broker. The SDK connects to this broker on first use, and finds
+ * leaders like any client.
+ *
+ * <p>A client that supplies a producer name, to avoid duplicates across its restarts, gets its own producer. Writes
+ * without a name share producers, and therefore batches. Each read has its own consumer.
+ */
+final class EmbeddedSdkSimpleApiBackend implements SimpleApiBackend {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(30);
+    /** Short, to refuse a missing topic soon. A busy broker may need longer to connect to itself, so writers await that first. */
+    private static final Duration BLOCK_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long PREFETCH_BYTES = 1 << 20;
+    private static final long ARRIVAL_MS_MAX = 5_000;
+    private static final long POLL_MS_MAX = 200;
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private static final int STREAM_BYTES_MAX = 48 << 20;
+    private static final ProducerOptions OPTIONS = options().build();
+
+    /**
+     * A named producer sends long runs of records to one partition, and five of its batches must fill a high-latency
+     * link.
+     */
+    private static final ProducerOptions NAMED_OPTIONS =
+            options().batchBytes(512 << 10).build();
+
+    private final PublishInFlightLimiter streamBytes = new PublishInFlightLimiter(STREAM_BYTES_MAX);
+    private final EmbeddedClientPool userClients;
+    private final Lazy<Connection> connection;
+    private final SimpleApiTransactionRunnerCache runners;
+    private final String rack;
+    private volatile boolean isClosed;
+
+    /** One producer for single records, one for those of streams, which must not hold up single ones. */
+    private record Connection(Lograft cluster, Producer producer, Producer streams) {}
+
+    /** Will connect to this broker's own address, {@code host:port}. */
+    EmbeddedSdkSimpleApiBackend(EmbeddedClientFactory clients) {
+        this.userClients = new EmbeddedClientPool(() -> clients.charged().asBroker(REQUEST_TIMEOUT));
+        this.rack = clients.rack();
+        this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
+        this.runners = new SimpleApiTransactionRunnerCache(
+                id -> new SimpleApiTransactionRunner(connection.value().cluster(), id, OPTIONS));
+    }
+
+    private static ProducerOptions.Builder options() {
+        return ProducerOptions.builder()
+                .linger(Duration.ZERO)
+                // More than the streams' bytes, so that a record of theirs never finds the buffer full.
+                .bufferBytes(96L << 20)
+                .blockTimeout(BLOCK_TIMEOUT)
+                .deliveryTimeout(DELIVERY_TIMEOUT);
+    }
+
+    private static Connection connect(Lograft cluster) {
+        return new Connection(cluster, cluster.producer(OPTIONS), cluster.producer(OPTIONS));
+    }
+
+    @Override
+    public PublishStreamWriter writer(String producerName, Optional<CallerIdentity> user) {
+        checkOpen();
+        if (producerName.isEmpty()) {
+            return EmbeddedSdkPublishWriter.plain(
+                    streamBytes,
+                    connection.value().cluster(),
+                    connection.value().streams());
+        }
+        EmbeddedClientPool.Lease lease = clientOf(user);
+        try {
+            return EmbeddedSdkPublishWriter.named(
+                    new PublishInFlightLimiter(STREAM_BYTES_MAX),
+                    lease.cluster(),
+                    lease.cluster().namedProducer(producerName, NAMED_OPTIONS),
+                    lease::close);
+        } catch (RuntimeException refused) {
+            lease.close();
+            throw refused;
+        }
+    }
+
+    /**
+     * Returns a client that acts for the user, if any. Leaders need the user, because they track named producers'
+     * sequences by user.
+     */
+    EmbeddedClientPool.Lease clientOf(Optional<CallerIdentity> user) {
+        checkOpen();
+        return user.map(userClients::lease)
+                .orElseGet(() -> new EmbeddedClientPool.Lease(connection.value().cluster(), () -> {}));
+    }
+
+    @Override
+    public List<Long> lastSequences(String producerName, String topic, Optional<CallerIdentity> user) {
+        checkOpen();
+        Map<TopicPartition, Long> found;
+        try (EmbeddedClientPool.Lease lease = clientOf(user)) {
+            found = lease.cluster().lastSequences(producerName, topic);
+        }
+        return IntStream.range(0, found.size())
+                .mapToObj(partition -> found.get(new TopicPartition(topic, partition)))
+                .toList();
+    }
+
+    @Override
+    public SubscribeStreamReader reader(
+            SubscribeRequest.Start start,
+            SimpleApiMemberIdentity client,
+            EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
+        checkOpen();
+        // The interceptor cannot know which topics a group will assign, so a member reads with its client's
+        // permissions.
+        EmbeddedClientPool.Lease theirs = clientOf(start.getGroup().isEmpty() ? Optional.empty() : client.user());
+        try {
+            return new EmbeddedSdkSubscribeReader(
+                    theirs, start, EmbeddedSdkSubscribeReader.options(start, rack, client.clientId(), memory), memory);
+        } catch (RuntimeException refused) {
+            theirs.close();
+            throw refused;
+        }
+    }
+
+    @Override
+    public Written write(ProducerRecord record) {
+        checkOpen();
+        connection.value().cluster().awaitMetadata();
+        try {
+            RecordMetadata written = connection.value().producer().send(record).join();
+            return new Written(written.partition(), written.offset(), written.timestampMs(), written.isDuplicate());
+        } catch (CompletionException e) {
+            if (FutureErrors.unwrap(e) instanceof LograftException failure) {
+                throw failure;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public TransactResponse transact(TransactRequest request) {
+        checkOpen();
+        return runners.transact(request);
+    }
+
+    @Override
+    public Read read(
+            TopicPartition partition, long offset, Limits limits, EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
+        checkOpen();
+        ConsumerOptions options = ConsumerOptions.builder()
+                .offsetReset(OffsetReset.ERROR)
+                .prefetchBytes(PREFETCH_BYTES)
+                .pollRecordsMax(limits.recordsMax())
+                .isolation(limits.isolation())
+                .rack(rack)
+                .build();
+        try (Consumer consumer = connection.value().cluster().consumerWithin(memory, Optional.empty(), options)) {
+            List<TopicPartition> only = List.of(partition);
+            long logStart = consumer.beginningOffsets(only).get(partition);
+            long end = consumer.endOffsets(only).get(partition);
+            // An offset behind the start of an open transaction exists, and its reader waits for that transaction.
+            long last = offset <= end ? end : highWatermark(partition);
+            if (offset < logStart || offset > last) {
+                throw new LograftException(
+                        ErrorCode.OFFSET_OUT_OF_RANGE,
+                        "partition " + partition + " has offsets " + logStart + " to " + last + ", not " + offset);
+            }
+            long waitMs = offset < end ? Math.max(limits.waitMsMax(), ARRIVAL_MS_MAX) : limits.waitMsMax();
+            if (waitMs == 0) {
+                return new Read(List.of(), end, logStart);
+            }
+            consumer.assign(partition);
+            consumer.seek(partition, offset);
+            // Nothing but markers and aborted records may be left, and then only the client's own wait counts.
+            long clientsDeadlineNs = System.nanoTime() + limits.waitMsMax() * NANOS_PER_MS;
+            List<LogRecord> records = poll(
+                    consumer,
+                    limits,
+                    waitMs,
+                    () -> (consumer.position(partition) >= end
+                                    || consumer.readFailure(partition).isPresent())
+                            && System.nanoTime() - clientsDeadlineNs >= 0);
+            Optional<LograftException> failure = consumer.readFailure(partition);
+            if (records.isEmpty() && failure.isPresent()) {
+                throw failure.get();
+            }
+            if (records.isEmpty() && memory.refusal().isPresent()) {
+                throw new LograftException(memory.refusal().get());
+            }
+            return new Read(records, Math.max(end, consumer.lastKnownHighWatermark(partition)), logStart);
+        }
+    }
+
+    private long highWatermark(TopicPartition partition) {
+        return connection
+                .value()
+                .cluster()
+                .admin()
+                .endOffsets(List.of(partition), Isolation.UNCOMMITTED)
+                .get(partition);
+    }
+
+    /** Waits for the first records, and takes all that came with them. */
+    private List<LogRecord> poll(Consumer consumer, Limits limits, long waitMs, BooleanSupplier isOver) {
+        long deadlineNs = System.nanoTime() + waitMs * NANOS_PER_MS;
+        List<LogRecord> records = new ArrayList<>();
+        long sizeBytes = 0;
+        long leftNs = waitMs * NANOS_PER_MS;
+        while (records.isEmpty() && leftNs > 0 && !isClosed) {
+            long pollNs = Math.min(leftNs, POLL_MS_MAX * NANOS_PER_MS);
+            for (ConsumerRecord record : consumer.poll(Duration.ofNanos(pollNs))) {
+                LogRecord plain = SimpleApiRecordConverter.fromSdk(record);
+                sizeBytes += plain.getSerializedSize();
+                if (!records.isEmpty() && sizeBytes > limits.sizeBytesMax()) {
+                    return records;
+                }
+                records.add(plain);
+            }
+            leftNs = isOver.getAsBoolean() ? 0 : deadlineNs - System.nanoTime();
+        }
+        return records;
+    }
+
+    private void checkOpen() {
+        if (isClosed) {
+            throw new LograftException(ErrorCode.UNAVAILABLE, "this broker is stopping");
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        connection.ifCreated().ifPresent(created -> {
+            created.producer().close(Duration.ZERO);
+            created.streams().close(Duration.ZERO);
+            created.cluster().close();
+        });
+    }
+}

@@ -1,0 +1,297 @@
+package io.lograft.broker.gateway;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerOptions;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.OffsetReset;
+import io.lograft.client.RebalanceListener;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FutureErrors;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.Failure;
+import io.lograft.proto.v1.LogRecord;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.WireIsolation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the records for one streaming Subscribe call of the gRPC {@code LogService}, using an SDK consumer inside the
+ * broker. Not thread-safe.
+ */
+final class EmbeddedSdkSubscribeReader implements SubscribeStreamReader {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedSdkSubscribeReader.class);
+    private static final long PREFETCH_BYTES_MIN = 64 << 10;
+    private static final int POLL_RECORDS_MAX = 1_000;
+    private static final long FIRST_OFFSET = 0;
+    /** Added to the time to release, for the broker's own part of a rebalance. */
+    private static final int REBALANCE_MARGIN_MS = 10_000;
+
+    private final SubscribeRequest.Start start;
+    private final Consumer consumer;
+    private final EmbeddedConsumerMemoryBudget.ConsumerMemory memory;
+    private final Runnable closed;
+    /** The partitions announced to a client without a group. */
+    private final Set<TopicPartition> announced = new HashSet<>();
+    /** Null with a group. */
+    private AssignmentListener listener;
+
+    private String membership = "";
+
+    /** Creates the consumer from a validated start message, without subscribing yet. */
+    EmbeddedSdkSubscribeReader(
+            EmbeddedClientPool.Lease client,
+            SubscribeRequest.Start start,
+            ConsumerOptions options,
+            EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
+        this.memory = memory;
+        this.closed = client::close;
+        this.start = start;
+        this.consumer = client.cluster()
+                .consumerWithin(memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options);
+    }
+
+    static ConsumerOptions options(
+            SubscribeRequest.Start start,
+            String rack,
+            String clientId,
+            EmbeddedConsumerMemoryBudget.ConsumerMemory memory) {
+        int releaseMs = start.getReleaseTimeoutMs() == 0
+                ? SubscribeRequestValidator.RELEASE_TIMEOUT_MS_DEFAULT
+                : start.getReleaseTimeoutMs();
+        return ConsumerOptions.builder()
+                .offsetReset(
+                        switch (start.getOffsetReset()) {
+                            case OFFSET_RESET_LATEST -> OffsetReset.LATEST;
+                            case OFFSET_RESET_ERROR -> OffsetReset.ERROR;
+                            case OFFSET_RESET_EARLIEST, OFFSET_RESET_UNSPECIFIED, UNRECOGNIZED -> OffsetReset.EARLIEST;
+                        })
+                .prefetchBytes(Math.clamp(start.getCreditBytes(), PREFETCH_BYTES_MIN, memory.prefetchBytesMax()))
+                .pollRecordsMax(POLL_RECORDS_MAX)
+                .autoCommit(Duration.ZERO)
+                .sessionTimeout(Duration.ofMillis(start.getSessionTimeoutMs()))
+                .rebalanceTimeout(Duration.ofMillis(releaseMs + REBALANCE_MARGIN_MS))
+                .clientId(clientId)
+                .rack(rack)
+                .isolation(WireIsolation.of(start.getIsolation()))
+                .build();
+    }
+
+    @Override
+    public void begin(AssignmentListener partitions) {
+        if (start.getWarnings()) {
+            consumer.onWarning(partitions::stalled);
+        }
+        if (start.getGroup().isEmpty()) {
+            listener = partitions;
+            partitions.assigned(resolved(assign()));
+        } else {
+            checkPattern(start);
+            consumer.subscribe(start.getTopicsList(), start.getTopicPattern(), listener(partitions));
+        }
+    }
+
+    /** Assigns partitions manually: all partitions of the listed topics, and those with an explicit position. */
+    private Map<TopicPartition, Long> assign() {
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        for (String topic : start.getTopicsList()) {
+            consumer.partitionsOf(topic).forEach(partition -> offsets.put(partition, UNKNOWN_OFFSET));
+        }
+        for (SubscribeRequest.Position position : start.getPositionsList()) {
+            offsets.put(new TopicPartition(position.getTopic(), position.getPartition()), position.getOffset());
+        }
+        consumer.assign(offsets.keySet());
+        consumer.assignTopics(start.getTopicsList());
+        announced.addAll(offsets.keySet());
+        offsets.forEach((partition, offset) -> {
+            if (offset != UNKNOWN_OFFSET) {
+                consumer.seek(partition, offset);
+            }
+        });
+        return offsets;
+    }
+
+    private Map<TopicPartition, Long> resolved(Map<TopicPartition, Long> offsets) {
+        if (start.getResolvePositions()) {
+            try {
+                offsets.replaceAll(
+                        (partition, offset) -> offset == UNKNOWN_OFFSET ? consumer.position(partition) : offset);
+            } catch (LograftException e) {
+                // The partitions are read anyway, so the client must be notified of them.
+                LOG.debug("the start positions of {} are not all known: {}", offsets.keySet(), e.getMessage());
+            }
+        }
+        return offsets;
+    }
+
+    /** Refuses a bad expression at once; the coordinator would do so only when the member joins. */
+    static void checkPattern(SubscribeRequest.Start start) {
+        try {
+            Pattern.compile(start.getTopicPattern());
+        } catch (PatternSyntaxException e) {
+            throw new LograftException(
+                    ErrorCode.INVALID_REQUEST,
+                    "topic_pattern '" + start.getTopicPattern() + "' is not a regular expression (RE2): "
+                            + e.getMessage());
+        }
+    }
+
+    private RebalanceListener listener(AssignmentListener partitions) {
+        return new RebalanceListener() {
+            @Override
+            public void onAssigned(Set<TopicPartition> assigned) {
+                partitions.assigned(resolved(committed(assigned)));
+            }
+
+            @Override
+            public void onRevoked(Set<TopicPartition> revoked) {
+                partitions.revoked(revoked);
+            }
+
+            @Override
+            public void onLost(Set<TopicPartition> lost) {
+                partitions.lost(lost);
+            }
+        };
+    }
+
+    private Map<TopicPartition, Long> committed(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
+        partitions.forEach(partition -> offsets.put(partition, UNKNOWN_OFFSET));
+        try {
+            consumer.committed(partitions).forEach((partition, point) -> offsets.put(partition, point.offset()));
+        } catch (LograftException e) {
+            // The consumer still reads them from its known positions, so the client must be notified of them.
+            LOG.debug("the start positions of {} are not reported: {}", partitions, e.getMessage());
+        }
+        return offsets;
+    }
+
+    @Override
+    public List<LogRecord> poll(long waitMs) {
+        List<LogRecord> records = new ArrayList<>();
+        for (ConsumerRecord record : consumer.poll(Duration.ofMillis(waitMs))) {
+            records.add(SimpleApiRecordConverter.fromSdk(record));
+        }
+        if (listener != null) {
+            announceAddedPartitions();
+        }
+        return records.isEmpty() || !start.getTransactional() || learnMembership(records) ? records : List.of();
+    }
+
+    /**
+     * Updates the membership. Returns false if the member has left its group or cannot commit yet. The records are then
+     * polled again, or go to another member.
+     */
+    private boolean learnMembership(List<LogRecord> records) {
+        Map<TopicPartition, Long> firsts = firstOffsets(records);
+        try {
+            membership = TransactRequestValidator.membership(consumer.groupGeneration(firsts.keySet()));
+            return true;
+        } catch (LograftException e) {
+            LOG.debug("records of {} are held back: {}", firsts.keySet(), e.getMessage());
+            firsts.forEach(consumer::seek);
+            return false;
+        }
+    }
+
+    @Override
+    public String membership() {
+        return membership;
+    }
+
+    private static Map<TopicPartition, Long> firstOffsets(Collection<LogRecord> records) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        records.forEach(record ->
+                offsets.putIfAbsent(new TopicPartition(record.getTopic(), record.getPartition()), record.getOffset()));
+        return offsets;
+    }
+
+    /** Notifies the client of partitions that were added to its topics, which the consumer reads too. */
+    private void announceAddedPartitions() {
+        Map<TopicPartition, Long> added = new TreeMap<>();
+        for (TopicPartition partition : consumer.assignment()) {
+            if (announced.add(partition)) {
+                added.put(partition, FIRST_OFFSET);
+            }
+        }
+        if (!added.isEmpty()) {
+            listener.assigned(added);
+        }
+    }
+
+    @Override
+    public void pause(Collection<TopicPartition> partitions) {
+        memory.retain();
+        consumer.pause(partitions);
+    }
+
+    @Override
+    public void resume(Collection<TopicPartition> partitions) {
+        memory.releaseRetained();
+        consumer.resume(partitions);
+    }
+
+    @Override
+    public void reportCredit(long bytes) {
+        memory.reportCredit(bytes);
+    }
+
+    @Override
+    public boolean isMemoryWanted() {
+        return memory.isNeededByOthers();
+    }
+
+    @Override
+    public void pauseAndRewind(Collection<LogRecord> dropped) {
+        consumer.pause(consumer.assignment());
+        firstOffsets(dropped).forEach(consumer::seek);
+        memory.releaseRetained();
+    }
+
+    @Override
+    public CompletableFuture<Failure> commit(Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> points = new HashMap<>();
+        offsets.forEach((partition, offset) -> points.put(partition, OffsetAndMetadata.of(offset)));
+        return consumer.commitAsync(points).handle((nothing, failure) -> failure == null ? null : toProto(failure));
+    }
+
+    private static Failure toProto(Throwable failure) {
+        Throwable cause = FutureErrors.unwrap(failure);
+        if (cause instanceof LograftException known) {
+            return ErrorCodes.failure(known.failure());
+        }
+        return ErrorCodes.failure(ErrorCode.INTERNAL, cause.toString());
+    }
+
+    @Override
+    public void wakeUp() {
+        consumer.wakeup();
+    }
+
+    @Override
+    public void close() {
+        try {
+            consumer.close();
+        } finally {
+            closed.run();
+        }
+    }
+}

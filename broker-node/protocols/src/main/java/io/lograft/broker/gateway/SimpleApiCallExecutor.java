@@ -1,0 +1,59 @@
+package io.lograft.broker.gateway;
+
+import io.grpc.StatusRuntimeException;
+import io.lograft.broker.budget.BrokerOverloadLimit;
+import io.lograft.broker.budget.LimitRejectionCounter;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantFairSharePool;
+import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
+import io.lograft.wire.GrpcErrors;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs calls of the simple API (the gRPC API for clients without an SDK) on virtual threads, and limits how many run at
+ * once. Each kind of call has its own executor. There is a limit for each tenant, which is a user or an anonymous
+ * client's IP address. The limit for all tenants together is a third higher, so that one tenant cannot lock out the
+ * others. Thread-safe.
+ */
+final class SimpleApiCallExecutor implements AutoCloseable {
+    private final BrokerOverloadLimit limit;
+    private final TenantFairSharePool slots;
+    private final BoundedVirtualThreadExecutor threads;
+    private final LimitRejectionCounter refusals;
+
+    SimpleApiCallExecutor(
+            BrokerOverloadLimit limit, int perTenantMax, LimitRejectionCounter refusals, Consumer<Throwable> fatal) {
+        this.limit = limit;
+        this.slots = TenantFairSharePool.withShare(perTenantMax);
+        this.threads = new BoundedVirtualThreadExecutor(limit.label(), (int) slots.size(), fatal);
+        this.refusals = refusals;
+    }
+
+    /** Starts the call, or returns a BUSY error if no slot is free. {@code afterwards} runs in both cases. */
+    Optional<StatusRuntimeException> run(Tenant tenant, Runnable call, Runnable afterwards) {
+        TenantFairSharePool.Lease slot = slots.lease(tenant);
+        boolean isTaken = slot.tryTake(1)
+                && threads.tryExecute(() -> {
+                    try (slot) {
+                        call.run();
+                    } finally {
+                        afterwards.run();
+                    }
+                });
+        if (isTaken) {
+            return Optional.empty();
+        }
+        slot.close();
+        afterwards.run();
+        String why = tenant + " has its share of the " + slots.held()
+                + " such calls that are open at this broker already; one user may have " + slots.shareMax()
+                + " at most";
+        return Optional.of(GrpcErrors.exception(refusals.refuse(limit, why)));
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+    }
+}

@@ -1,0 +1,190 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.log.config.TopicTieredStorageConfig;
+import io.lograft.broker.remote.format.BackedUpRetentionSettings;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Determines which topics are recreated when a cluster is restored from remote storage. Its inputs are a metadata
+ * backup and each partition's manifest (the list of its uploaded objects). Does no I/O.
+ */
+final class ClusterRestorePlan {
+    /** A topic as it is created, and those of its partitions that have a manifest. */
+    record PlannedTopic(DeletedTopicRecord shape, List<RestorableRemoteLog> logs) {
+        TopicId id() {
+            return shape.topic().id();
+        }
+    }
+
+    private final ClusterImage saved;
+    private final int epochMin;
+    private final Map<String, String> defaults;
+    private final SortedMap<String, PlannedTopic> topics = new TreeMap<>();
+    private final List<PlannedTopic> deletedTopics = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    /** {@code defaults} are those of the restored cluster for topics. */
+    ClusterRestorePlan(
+            ClusterImage saved,
+            List<RestorableRemoteLogFinder.Found> found,
+            long wallMs,
+            Map<String, String> defaults) {
+        this.defaults = defaults;
+        this.saved = saved;
+        this.epochMin = MetadataImageRestorer.epochAt(wallMs);
+        Map<TopicId, List<RestorableRemoteLog>> logs = found.stream()
+                .flatMap(one -> one.log().stream())
+                .filter(log -> !log.isGivenUpIn(saved))
+                .collect(Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
+        for (TopicImage topic : saved.topics()) {
+            List<RestorableRemoteLog> own =
+                    Optional.ofNullable(logs.remove(topic.id())).orElse(List.of());
+            if (!topic.internal()) {
+                add(RestoreMetadataCommandHandler.asDeletedTopic(topic), own);
+            }
+        }
+        for (DeletedTopicRecord deleted : saved.remote().deletedTopics().values()) {
+            List<RestorableRemoteLog> own =
+                    Optional.ofNullable(logs.remove(deleted.topic().id())).orElse(List.of());
+            deletedTopics.add(planned(deleted, deleted.isPurging() ? List.of() : own));
+        }
+        logs.values().forEach(this::addUnknown);
+        found.forEach(one -> notes.addAll(one.notes()));
+        noteWhatIsLeftOut();
+    }
+
+    private void add(DeletedTopicRecord shape, List<RestorableRemoteLog> logs) {
+        boolean discards =
+                TopicTieredStorageConfig.of(shape.topic().configs()).mode() == TopicTieredStorageConfig.Mode.DISCARD;
+        PlannedTopic planned = planned(shape, discards ? List.of() : logs);
+        topics.put(shape.topic().name(), planned);
+        planned.logs().forEach(log -> log.damage().ifPresent(notes::add));
+    }
+
+    /** A manifest may know of partitions that were added after the backup. */
+    private PlannedTopic planned(DeletedTopicRecord shape, List<RestorableRemoteLog> logs) {
+        int partitionCount =
+                logs.stream().mapToInt(log -> log.topic().partitionCount()).reduce(shape.partitionCount(), Math::max);
+        int epoch = logs.stream().mapToInt(log -> log.leaderEpoch() + 2).reduce(epochMin, Math::max);
+        var grown = new DeletedTopicRecord(
+                withFormerRetention(shape.topic(), logs),
+                partitionCount,
+                shape.replicationFactor(),
+                shape.deletedMs(),
+                shape.isPurging(),
+                shape.nextEpoch());
+        return new PlannedTopic(grown.undated(epoch), logs);
+    }
+
+    /** The former brokers may have differed, so the value counts that keeps most. */
+    private TopicRecord withFormerRetention(TopicRecord topic, List<RestorableRemoteLog> logs) {
+        SortedMap<String, String> kept = new TreeMap<>();
+        Map<String, String> present = new TreeMap<>(defaults);
+        for (RestorableRemoteLog log : logs) {
+            kept.putAll(BackedUpRetentionSettings.requiredOverrides(
+                    present, log.topic().settings()));
+            present.putAll(kept);
+        }
+        kept.keySet().removeAll(topic.configs().keySet());
+        if (!kept.isEmpty()) {
+            notes.add("topic " + topic.name()
+                    + " gets the values that held last as its own settings, because this cluster's defaults could delete its records: "
+                    + kept);
+        }
+        kept.putAll(topic.configs());
+        return topic.with(kept, topic.growth());
+    }
+
+    /** A topic that was created after the backup is described by its manifests. */
+    private void addUnknown(List<RestorableRemoteLog> logs) {
+        RestorableRemoteLog newest = logs.stream()
+                .max(Comparator.comparingLong(log -> log.pointer().extent().uploadedMs()))
+                .orElseThrow();
+        RemoteManifest.Topic topic = newest.topic();
+        TopicId id = newest.id().topic();
+        if (topics.containsKey(topic.name())) {
+            notes.add(
+                    "the objects of another topic " + topic.name() + " are ignored, as the backup lacks its id " + id);
+            return;
+        }
+        notes.add("the backup lacks topic " + topic.name() + ", so its settings come from its manifests");
+        // These two are replaced by the manifest's settings, which always have them.
+        TopicRecord record = new TopicRecord(
+                id,
+                topic.name(),
+                TopicDefaults.STANDARD.minInsyncReplicas(),
+                TopicDefaults.STANDARD.flushMode(),
+                topic.settings(),
+                false);
+        add(new DeletedTopicRecord(record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0), logs);
+    }
+
+    private void noteWhatIsLeftOut() {
+        List<String> mirrored = saved.topics().stream()
+                .filter(topic -> saved.mirrors().readOnlyLink(topic.id()).isPresent())
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+        if (!mirrored.isEmpty()) {
+            notes.add("mirrors are not restored, so their topics become writable: " + Amount.some(mirrored));
+        }
+        List<String> brokers = saved.settingsOwners().stream()
+                .filter(owner -> owner.kind() == SettingsOwner.Kind.BROKER)
+                .filter(owner -> saved.settings(owner).keySet().stream()
+                        .anyMatch(key -> !SettingTable.ofBrokers().get(key).isAnnounced()))
+                .map(SettingsOwner::name)
+                .toList();
+        if (!brokers.isEmpty()) {
+            notes.add("the settings of single brokers are not restored: broker " + Amount.some(brokers));
+        }
+    }
+
+    /** Returns the topics, ordered by name. */
+    List<PlannedTopic> topics() {
+        return List.copyOf(topics.values());
+    }
+
+    /** Where the partitions of those topics begin and end. A partition that is missing here is not restored. */
+    SortedMap<PartitionId, RemoteExtent> extents() {
+        SortedMap<PartitionId, RemoteExtent> extents = new TreeMap<>();
+        for (PlannedTopic topic : topics.values()) {
+            for (int partition = 0; partition < topic.shape().partitionCount(); partition++) {
+                RemoteLogRecord known = saved.remote().log(new PartitionId(topic.id(), partition));
+                extents.put(known.id(), known.hasManifest() ? RemoteExtent.NONE : known.extent());
+            }
+            topic.logs().forEach(log -> extents.put(log.id(), log.pointer().extent()));
+        }
+        return extents;
+    }
+
+    /** Returns the topics that are restored in the deleted state. */
+    List<PlannedTopic> deletedTopics() {
+        return deletedTopics;
+    }
+
+    List<String> notes() {
+        return notes;
+    }
+}

@@ -1,0 +1,310 @@
+package io.lograft.broker.remote.restore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectKeys;
+import io.lograft.broker.remote.store.ObjectStore.Listed;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.RestoreMetadataCommandHandler;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds, for each partition of a lost cluster, the log that can be restored from remote storage. If a partition's
+ * manifest (its list of objects) is missing, this class rebuilds the manifest from the objects.
+ *
+ * @param saved the lost cluster's metadata backup. The manifests that it names may be much older than the newest in
+ *     remote storage, because uploading records does not trigger a metadata backup
+ */
+record RestorableRemoteLogFinder(RestoreBucketLister bucket, ClusterImage saved, long wallMs) {
+    /**
+     * The restorable log found for one partition, if any, with notes for the operator.
+     *
+     * @param leavesRecords true if some of the partition's objects cannot be used, because an adjacent object is lost
+     */
+    record Found(PartitionId id, Optional<RestorableRemoteLog> log, List<String> notes, boolean leavesRecords) {
+        Found(PartitionId id, Optional<RestorableRemoteLog> log) {
+            this(id, log, List.of(), false);
+        }
+
+        Found with(String note) {
+            return new Found(id, log, List.of(note), leavesRecords);
+        }
+
+        Found leaving(String note) {
+            return new Found(id, log, List.of(note), true);
+        }
+    }
+
+    /** Finds the logs of all partitions that have keys, or had uploaded records. */
+    CompletableFuture<List<Found>> all() {
+        return bucket.eachPartition(saved.clusterId(), this::among).thenCompose(listed -> {
+            Set<PartitionId> seen = listed.stream().map(Found::id).collect(Collectors.toSet());
+            List<PartitionId> unlisted = saved.remote().logs().stream()
+                    .filter(pointer -> pointer.extent().hasRecords() && !seen.contains(pointer.id()))
+                    .map(RemoteLogRecord::id)
+                    .toList();
+            return AsyncLoops.each(unlisted, RestoreBucketLister.CONCURRENCY, id -> among(id, List.of()))
+                    .thenApply(others ->
+                            Stream.concat(listed.stream(), others.stream()).toList());
+        });
+    }
+
+    /** Why the objects must not be taken over, which would delete the only copy of some records. */
+    Optional<String> takeOverBlockedReason(List<Found> found) {
+        List<String> directories = found.stream()
+                .filter(Found::leavesRecords)
+                .map(one -> RemoteObjectKeys.ofPartition(saved.clusterId(), one.id()))
+                .toList();
+        return directories.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "the objects are not taken over, because that could delete records which are not restored;"
+                                + " first move the unused objects away from " + Amount.some(directories));
+    }
+
+    CompletableFuture<Found> among(PartitionId id, List<Listed> keys) {
+        List<Listed> objects = RestoreManifestSelection.ofKind(keys, RemoteObjectKeys.OBJECT);
+        return RestoreManifestSelection.select(bucket, keys)
+                .thenCompose(manifests -> manifests
+                        .chosen()
+                        .map(log -> log.pointer().extent().isBackup()
+                                ? withLaterBackup(log, objects)
+                                : withLaterObjects(log, objects))
+                        .orElseGet(() -> withoutManifest(id, objects, manifests.unreadable())));
+    }
+
+    /**
+     * The newest manifest may be lost while an older one is not swept yet, or may never have been written. The later
+     * objects may begin below that one's end, if it was never committed.
+     */
+    private CompletableFuture<Found> withLaterObjects(RestorableRemoteLog log, List<Listed> objects) {
+        RemoteExtent extent = log.pointer().extent();
+        List<Listed> later = objects.stream()
+                .filter(object -> nameOf(object).leaderEpoch() > log.leaderEpoch()
+                        || (nameOf(object).leaderEpoch() == log.leaderEpoch()
+                                && nameOf(object).number() >= extent.endOffset()))
+                .toList();
+        Found found = new Found(log.id(), Optional.of(log));
+        return open(later).thenCompose(opened -> {
+            Optional<RemoteObject> last = RemoteObjectChainSelector.last(opened, false)
+                    .filter(object -> object.nextOffset() > extent.endOffset());
+            if (last.isEmpty()) {
+                return completedFuture(found);
+            }
+            return bucket.downloads()
+                    .manifest(log.pointer().manifestKey())
+                    .thenCompose(manifest -> extended(manifest, last.get(), opened, log.missing()))
+                    .thenApply(longer -> longer.isPresent()
+                            ? new Found(log.id(), longer)
+                            : found.leaving(log.name() + " ends at offset " + extent.endOffset()
+                                    + ", because the object that follows is lost; the later objects are not used"));
+        });
+    }
+
+    /**
+     * Returns the manifest's log, extended by the later objects up to {@code last}. The result is empty if an object in
+     * between is lost.
+     */
+    private CompletableFuture<Optional<RestorableRemoteLog>> extended(
+            RemoteManifest manifest, RemoteObject last, List<RemoteObject> later, List<String> missing) {
+        RemoteExtent extent = manifest.extent();
+        List<RemoteObject> appended = RemoteObjectChainSelector.upTo(last, later, extent.endOffset());
+        if (appended.getFirst().baseOffset() == extent.endOffset()) {
+            return rebuilt(manifest, appended, missing).thenApply(Optional::of);
+        }
+        return RemoteObjectDownloader.unlessLost(bucket.downloads().objects(manifest.entries()))
+                .thenCompose(named -> named.flatMap(former ->
+                                RemoteObjectChainSelector.continuing(former, last, later, extent.startOffset()))
+                        .map(chain -> rebuilt(withoutObjects(manifest), chain, missingIn(chain, missing))
+                                .thenApply(Optional::of))
+                        .orElseGet(() -> completedFuture(Optional.empty())));
+    }
+
+    private static List<String> missingIn(List<RemoteObject> chain, List<String> missing) {
+        return chain.stream().map(RemoteObject::key).filter(missing::contains).toList();
+    }
+
+    private static RemoteManifest withoutObjects(RemoteManifest manifest) {
+        return new RemoteManifest(
+                manifest.id(), manifest.generation(), manifest.topic(), manifest.extent(), 0, List.of());
+    }
+
+    /** An object of a backup may have missed a tombstone, or be part of a new upload of the whole log. So none is added. */
+    private CompletableFuture<Found> withLaterBackup(RestorableRemoteLog log, List<Listed> objects) {
+        long end = log.pointer().extent().endOffset();
+        Found found = new Found(log.id(), Optional.of(log));
+        return bucket.downloads()
+                .manifest(log.pointer().manifestKey())
+                .thenApply(manifest ->
+                        manifest.entries().stream().map(RemoteObject::key).collect(Collectors.toSet()))
+                .thenCompose(named -> open(objects.stream()
+                        .filter(object ->
+                                !named.contains(object.key()) && nameOf(object).leaderEpoch() >= log.leaderEpoch())
+                        .toList()))
+                .thenApply(others -> others.stream().anyMatch(object -> object.nextOffset() > end)
+                        ? found.leaving(log.name() + " ends at offset " + end
+                                + "; a later upload has no manifest, and is not used")
+                        : found);
+    }
+
+    private CompletableFuture<Found> withoutManifest(PartitionId id, List<Listed> own, Optional<String> unreadable) {
+        RemoteLogRecord known = saved.remote().log(id);
+        Optional<DeletedTopicRecord> topic = saved.topic(id.topic())
+                .map(RestoreMetadataCommandHandler::asDeletedTopic)
+                .or(() -> Optional.ofNullable(saved.remote().deletedTopics().get(id.topic())));
+        Found nothing = new Found(id, Optional.empty());
+        boolean isGivenUp = (!known.hasManifest() && known.generation() > 0)
+                || topic.filter(DeletedTopicRecord::isPurging).isPresent();
+        if (isGivenUp || (own.isEmpty() && !known.extent().hasRecords())) {
+            return completedFuture(nothing);
+        }
+        if (topic.isEmpty()) {
+            return completedFuture(
+                    nothing.leaving("the objects below " + RemoteObjectKeys.ofPartition(saved.clusterId(), id)
+                            + " are not used, because they have no manifest and the backup lacks their topic"));
+        }
+        RemoteManifest empty = emptyManifest(id, topic.get(), known);
+        String problem = empty.topic().name() + "-" + id.partition() + " has no manifest"
+                + unreadable.map(why -> " (" + why + ")").orElse("");
+        return inheritedObjects(id)
+                .thenCompose(inherited -> chainOf(empty, own, inherited).thenCompose(chain -> {
+                    List<Listed> all =
+                            Stream.concat(own.stream(), inherited.stream()).toList();
+                    if (chain.isEmpty()) {
+                        String note = problem + " and no intact last object, so it comes back empty";
+                        return completedFuture(all.isEmpty() ? nothing.with(note) : nothing.leaving(note));
+                    }
+                    boolean hasGap =
+                            chain.getFirst().baseOffset() > known.extent().startOffset()
+                                    && all.stream()
+                                            .anyMatch(object -> nameOf(object).number()
+                                                    < chain.getFirst().baseOffset());
+                    return rebuilt(empty, chain, List.of()).thenApply(log -> {
+                        Found found = new Found(id, Optional.of(log));
+                        RemoteExtent extent = log.pointer().extent();
+                        String note = problem + ", so one is rebuilt from its objects, with the offsets "
+                                + extent.startOffset() + " to " + (extent.endOffset() - 1);
+                        return hasGap
+                                ? found.leaving(note + "; the older objects are not used, because one is lost")
+                                : found.with(note + "; records that were deleted from its start may be back"
+                                        + (extent.isBackup()
+                                                ? ", and keys that were written again later may be missing"
+                                                : ""));
+                    });
+                }));
+    }
+
+    /** If the cluster was itself restored, the partition's older objects are those of the clusters before it. */
+    private CompletableFuture<List<Listed>> inheritedObjects(PartitionId id) {
+        List<String> formerClusters = saved.remote().formerClusters();
+        RemoteExtent known = saved.remote().log(id).extent();
+        return AsyncLoops.each(
+                        formerClusters, 1, cluster -> bucket.store().listAll(RemoteObjectKeys.ofPartition(cluster, id)))
+                .thenApply(lists -> lists.stream()
+                        .flatMap(keys -> RestoreManifestSelection.ofKind(keys, RemoteObjectKeys.OBJECT).stream())
+                        .filter(object -> nameOf(object).number() < known.endOffset())
+                        .toList());
+    }
+
+    private CompletableFuture<List<RemoteObject>> chainOf(
+            RemoteManifest empty, List<Listed> own, List<Listed> inherited) {
+        RemoteExtent known = saved.remote().log(empty.id()).extent();
+        return open(inherited)
+                .thenCompose(former -> open(own).thenApply(objects -> {
+                    List<RemoteObject> all =
+                            Stream.concat(former.stream(), objects.stream()).toList();
+                    List<RemoteObject> ends = objects.isEmpty()
+                            ? former.stream()
+                                    .filter(object -> object.nextOffset() == known.endOffset())
+                                    .toList()
+                            : objects;
+                    return RemoteObjectChainSelector.last(ends, empty.extent().isBackup())
+                            .map(last -> RemoteObjectChainSelector.upTo(last, all, known.startOffset()))
+                            .orElse(List.of());
+                }));
+    }
+
+    private static RemoteManifest emptyManifest(PartitionId id, DeletedTopicRecord shape, RemoteLogRecord known) {
+        SortedMap<String, String> settings = shape.topic().configs();
+        boolean isBackup = known.hasManifest()
+                ? known.extent().isBackup()
+                : RetentionSettingTable.CLEANUP_POLICY
+                        .ofTopic(settings)
+                        .orElse(Set.of())
+                        .contains(RetentionSettingTable.COMPACT);
+        long start = known.extent().startOffset();
+        int partitionCount = Math.max(shape.partitionCount(), id.partition() + 1);
+        return new RemoteManifest(
+                id,
+                known.generation(),
+                new RemoteManifest.Topic(shape.topic().name(), partitionCount, shape.replicationFactor(), settings),
+                new RemoteExtent(isBackup, start, start, 0, -1, 0, List.of()),
+                0,
+                List.of());
+    }
+
+    /** The objects count as uploaded now, which keeps them at least long enough. */
+    private CompletableFuture<List<RemoteObject>> open(List<Listed> objects) {
+        return AsyncLoops.each(
+                        objects,
+                        2,
+                        object -> RemoteObjectDownloader.unlessLost(
+                                bucket.downloads().open(object, wallMs)))
+                .thenApply(opened -> opened.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** A manifest followed by these objects. Its key is only a name, which tells the epoch of the last upload. */
+    private CompletableFuture<RestorableRemoteLog> rebuilt(
+            RemoteManifest before, List<RemoteObject> chain, List<String> missing) {
+        RemoteObject last = chain.getLast();
+        List<RemoteObject> entries =
+                Stream.concat(before.entries().stream(), chain.stream()).toList();
+        RemoteLeaderEpochFinder finder = new RemoteLeaderEpochFinder(bucket.downloads(), chain);
+        return finder.after(before.extent().epochs()).thenApply(epochs -> {
+            RemoteExtent extent = new RemoteExtent(
+                    before.extent().isBackup(),
+                    Math.max(before.extent().startOffset(), entries.getFirst().baseOffset()),
+                    last.nextOffset(),
+                    entries.stream().mapToLong(RemoteObject::sizeBytes).sum(),
+                    entries.stream()
+                            .mapToLong(RemoteObject::maxTimestampMs)
+                            .max()
+                            .orElse(-1),
+                    // The plan shows this time, and an object knows only those of its records.
+                    Math.clamp(
+                            last.maxTimestampMs(),
+                            Math.min(wallMs, Math.max(1, before.extent().uploadedMs())),
+                            wallMs),
+                    epochs);
+            RemoteManifest manifest =
+                    new RemoteManifest(before.id(), before.generation() + 1, before.topic(), extent, 0, entries);
+            RemoteObjectKeys keys = new RemoteObjectKeys(
+                    RemoteObjectKeys.ofPartition(saved.clusterId(), before.id()),
+                    Math.toIntExact(RemoteObjectChainSelector.epochOf(last)));
+            return new RestorableRemoteLog(
+                    manifest.pointer(keys.key(RemoteObjectKeys.MANIFEST, manifest.generation(), 0)),
+                    manifest.topic(),
+                    missing,
+                    Optional.of(manifest));
+        });
+    }
+
+    private static RemoteObjectKeys.Name nameOf(Listed object) {
+        return RestoreManifestSelection.nameOf(object.key());
+    }
+}

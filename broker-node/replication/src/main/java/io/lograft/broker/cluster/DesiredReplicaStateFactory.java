@@ -1,0 +1,164 @@
+package io.lograft.broker.cluster;
+
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.replica.PartitionLeaderAndIsr;
+import io.lograft.broker.replica.PartitionLeaderAndIsr.Member;
+import io.lograft.broker.replica.runtime.DesiredReplicaState;
+import io.lograft.broker.replica.runtime.RemoteLogConfigAndRange;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.broker.validation.TopicReadOnlyReason;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.DynamicSettings;
+import io.lograft.metadata.control.SickReplicaPolicy;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.ProducedRecordSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+
+/**
+ * Derives from the cluster metadata how this broker's replica of a partition should run: its leader and ISR, its log
+ * and remote storage settings, and the rules for produced batches. Does no I/O.
+ */
+final class DesiredReplicaStateFactory {
+    private DesiredReplicaStateFactory() {}
+
+    /** Builds the specification of this broker's replica of a partition. */
+    static DesiredReplicaState spec(
+            ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId self, ReplicaDefaults defaults) {
+        List<Member> members = partition.replicas().stream()
+                .map(replica -> member(image, partition, replica, topic.effectiveMinIsr(partition)))
+                .toList();
+        PartitionLeaderAndIsr configuration = new PartitionLeaderAndIsr(
+                self,
+                defaults.brokerEpoch(),
+                partition.hasLeader() ? Optional.of(new BrokerId(partition.leader())) : Optional.empty(),
+                partition.leaderEpoch(),
+                partition.partitionEpoch(),
+                members,
+                topic.effectiveMinIsr(partition),
+                topic.flushMode(),
+                partition.lastUncleanEpoch(),
+                topic.growth().renamedEpochOf(partition.partition()));
+        SortedMap<String, String> settings = DynamicSettings.effective(image, topic, self);
+        Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
+        if (topic.isSealed()
+                || link.flatMap(found -> image.mirrors().named(found.mirror()))
+                        .filter(mirror -> !mirror.keepsRecords())
+                        .isPresent()) {
+            // Retention begins when the topic becomes writable. Until then a mirror's start follows the source's.
+            settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
+            settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
+        }
+        LogConfig log = logConfig(defaults.log(), settings);
+        ProduceRules rules = defaults.produce()
+                .with(settings, log.timestamps() == LogConfig.Timestamps.LOG_APPEND_TIME)
+                .withWriteBan(ban(topic, link));
+        return new DesiredReplicaState(
+                new PartitionId(topic.id(), partition.partition()),
+                new TopicPartition(topic.name(), partition.partition()),
+                log,
+                log.cleanup().compacts() ? rules.requiringKeys() : rules,
+                configuration,
+                joining(partition),
+                topic.internal(),
+                RemoteLogConfigAndRange.of(
+                        defaults.tier().with(settings),
+                        image.remote().log(new PartitionId(topic.id(), partition.partition()))),
+                topic.growth().gapsOf(partition.partition()));
+    }
+
+    private static Optional<TopicReadOnlyReason> ban(TopicImage topic, Optional<TopicLink> link) {
+        if (link.isPresent()) {
+            return Optional.of(new TopicReadOnlyReason(link.get().refusalToWrite(topic.name()), true));
+        }
+        return TopicSettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false)
+                ? Optional.of(new TopicReadOnlyReason("topic " + topic.name() + " has read.only=true", false))
+                : Optional.empty();
+    }
+
+    /** Returns the replicas that a throttled reassignment adds and that are not yet in the ISR. */
+    static DesiredReplicaState.Joining joining(PartitionImage partition) {
+        return partition
+                .reassignment()
+                .filter(change -> change.throttleBytesPerSecond() > 0)
+                .map(change -> new DesiredReplicaState.Joining(
+                        change.added().stream()
+                                .filter(broker -> !partition.isr().contains(broker))
+                                .collect(Collectors.toSet()),
+                        change.throttleBytesPerSecond()))
+                .orElse(DesiredReplicaState.Joining.NONE);
+    }
+
+    private static Member member(ClusterImage image, PartitionImage partition, ReplicaAssignment replica, int minimum) {
+        BrokerId id = replica.broker();
+        Optional<BrokerImage> broker = image.broker(id);
+        return new Member(
+                id,
+                broker.map(BrokerImage::epoch).orElse(-1L),
+                partition.isr().contains(id),
+                partition.eligible().contains(id),
+                broker.map(own -> own.isAvailable(replica.directory())).orElse(false)
+                        && new SickReplicaPolicy(image, partition).mayBeInSync(id, minimum));
+    }
+
+    /** Applies a topic's overrides to the broker's log settings. The quorum has already validated the values. */
+    static LogConfig logConfig(LogConfig broker, Map<String, String> topic) {
+        return new LogConfig(
+                StorageSettingTable.SEGMENT_BYTES.ofTopic(topic).orElse(broker.segmentBytes()),
+                StorageSettingTable.ROLL_MS
+                        .ofTopic(topic)
+                        .map(Duration::ofMillis)
+                        .orElse(broker.segmentAge()),
+                StorageSettingTable.INDEX_INTERVAL_BYTES.ofTopic(topic).orElse(broker.indexIntervalBytes()),
+                broker.tail(),
+                broker.producerExpiry(),
+                broker.producerBudget(),
+                ProducedRecordSettingTable.TIMESTAMP_TYPE
+                        .ofTopic(topic)
+                        .map(LogConfig.Timestamps::of)
+                        .orElse(broker.timestamps()),
+                cleanup(broker.cleanup(), topic));
+    }
+
+    private static CleanupConfig cleanup(CleanupConfig broker, Map<String, String> topic) {
+        Optional<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY.ofTopic(topic);
+        RetentionConfig retention = new RetentionConfig(
+                RetentionSettingTable.RETENTION_MS
+                        .ofTopic(topic)
+                        .orElse(broker.retention().ms()),
+                RetentionSettingTable.RETENTION_BYTES
+                        .ofTopic(topic)
+                        .orElse(broker.retention().bytes()));
+        CompactionConfig former = broker.compaction();
+        CompactionConfig compaction = new CompactionConfig(
+                RetentionSettingTable.CLEANER_RATIO.ofTopic(topic).orElse(former.dirtyRatioMin()),
+                RetentionSettingTable.CLEANER_LAG_MIN.ofTopic(topic).orElse(former.lagMinMs()),
+                RetentionSettingTable.CLEANER_LAG_MAX.ofTopic(topic).orElse(former.lagMaxMs()),
+                RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()));
+        return new CleanupConfig(
+                policy.map(words -> words.contains(RetentionSettingTable.DELETE))
+                        .orElse(broker.deletes()),
+                policy.map(words -> words.contains(RetentionSettingTable.COMPACT))
+                        .orElse(broker.compacts()),
+                retention,
+                compaction);
+    }
+}

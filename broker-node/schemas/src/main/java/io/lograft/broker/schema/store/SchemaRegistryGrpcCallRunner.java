@@ -1,0 +1,28 @@
+package io.lograft.broker.schema.store;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.concurrent.BoundedVirtualThreadExecutor;
+import io.lograft.broker.schema.registry.SchemaRegistryException;
+import io.lograft.broker.transport.GrpcUnaryResponder;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Runs each of the schema registry's blocking gRPC calls on a virtual thread, and responds with BUSY if there are too
+ * many. Thread-safe.
+ */
+public record SchemaRegistryGrpcCallRunner(BoundedVirtualThreadExecutor threads) {
+    public <R> void serve(StreamObserver<R> client, Supplier<R> work) {
+        Runnable task = () -> GrpcUnaryResponder.respondLater(
+                client,
+                CompletableFuture.supplyAsync(work, Runnable::run),
+                thrown -> thrown instanceof SchemaRegistryException refused
+                        ? new Failure(refused.fault().code(), refused.getMessage())
+                        : GrpcUnaryResponder.unexpected(thrown));
+        if (!threads.tryExecute(task)) {
+            GrpcUnaryResponder.refuse(client, ErrorCode.BUSY, "too many calls to the schema registry are waiting");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.lograft.client;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+
+/**
+ * The iterator of {@code Consumer.records()}. It polls one record at a time, so that commits, seeks and pauses in the
+ * loop never cover a record that the application has not seen. Ends when the consumer is closed or its thread is
+ * interrupted. Not thread-safe.
+ */
+final class ConsumerPollIterator implements Iterator<ConsumerRecord> {
+    private static final Duration POLL = Duration.ofSeconds(1);
+
+    private final Consumer consumer;
+    private Iterator<ConsumerRecord> polled = Collections.emptyIterator();
+
+    ConsumerPollIterator(Consumer consumer) {
+        this.consumer = consumer;
+    }
+
+    @Override
+    public boolean hasNext() {
+        while (!polled.hasNext()) {
+            if (consumer.isEnding() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            try {
+                polled = consumer.poll(POLL, 1).iterator();
+            } catch (IllegalStateException e) {
+                if (!consumer.isEnding()) {
+                    throw e;
+                }
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public ConsumerRecord next() {
+        if (!hasNext()) {
+            throw new NoSuchElementException("the consumer is closed");
+        }
+        return polled.next();
+    }
+}

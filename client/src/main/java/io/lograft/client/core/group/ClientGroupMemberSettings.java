@@ -1,0 +1,62 @@
+package io.lograft.client.core.group;
+
+import io.lograft.client.assign.Assignor;
+import java.util.List;
+
+/**
+ * The group settings of an SDK consumer: its ids, assignors and timeouts.
+ *
+ * @param groupId the id of the consumer group
+ * @param instanceId the id of a static member; empty for a dynamic member
+ * @param clientId a human-readable name of the client
+ * @param assignor the server-side assignor; empty to let the broker choose
+ * @param assignors the client-side assignors for the classic protocol; empty if the coordinator assigns
+ * @param sessionTimeoutMs the session timeout; 0 for the broker's default
+ * @param rebalanceTimeoutMs the rebalance timeout; 0 for the broker's default
+ * @param maxPollIntervalMs the member leaves the group if its application does not poll for this long
+ */
+public record ClientGroupMemberSettings(
+        String groupId,
+        String instanceId,
+        String clientId,
+        String assignor,
+        List<Assignor> assignors,
+        int sessionTimeoutMs,
+        int rebalanceTimeoutMs,
+        long maxPollIntervalMs) {
+    private static final int SESSION_MS_DEFAULT = 10_000;
+    private static final int REBALANCE_MS_DEFAULT = 60_000;
+    private static final long HEARTBEAT_MS_MAX = 1_000;
+
+    public ClientGroupMemberSettings {
+        assignors = List.copyOf(assignors);
+    }
+
+    /** Returns true if the consumer uses the classic group protocol, in which a member computes the assignment. */
+    public boolean isClassic() {
+        return !assignors.isEmpty();
+    }
+
+    /** The session timeout that a classic member joins with. */
+    public int classicSessionMs() {
+        return sessionTimeoutMs == 0 ? SESSION_MS_DEFAULT : sessionTimeoutMs;
+    }
+
+    /** The rebalance timeout that a classic member joins with. */
+    public int classicRebalanceMs() {
+        return rebalanceTimeoutMs == 0 ? REBALANCE_MS_DEFAULT : rebalanceTimeoutMs;
+    }
+
+    /** Creates the state machine for the member's protocol. {@code memberId} must be unique. */
+    public ClientGroupMemberStateMachine newMembership(String memberId) {
+        ClientGroupMembershipConfig config = new ClientGroupMembershipConfig(memberId, instanceId, maxPollIntervalMs);
+        return isClassic()
+                ? new ClientClassicMembership(config, assignors, classicHeartbeatMs())
+                : new ClientConsumerGroupMembership(config);
+    }
+
+    /** A rebalance waits for the heartbeats of all members, so these come more often than the session needs. */
+    private long classicHeartbeatMs() {
+        return Math.max(1, Math.min(HEARTBEAT_MS_MAX, classicSessionMs() / 3));
+    }
+}

@@ -1,0 +1,26 @@
+package io.lograft.client.transport.queue;
+
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+
+/**
+ * The internal configuration of an SDK queue worker (a share group consumer).
+ *
+ * @param metadataIndex how far a broker must have applied the metadata log to be sure to know the queue's settings
+ * @param keepsLeases true if the worker does not join the group, and its leases (acquisition locks) remain after the
+ *     worker is closed
+ */
+public record ClientQueueWorkerSettings(
+        String queue,
+        String member,
+        String clientId,
+        List<String> topics,
+        long metadataIndex,
+        int recordsMax,
+        boolean keepsLeases,
+        Memory memory) {
+
+    /** Limits the batches that the worker holds. */
+    public record Memory(LongPredicate tryTake, LongConsumer release, long bytesMax) {}
+}

@@ -1,0 +1,294 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Feature;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataCommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles the metadata commands that restore a deleted topic or a lost cluster from remote storage. */
+public final class RestoreMetadataCommandHandler {
+    private static final MetadataCommandResult UNCHANGED =
+            new MetadataCommandResult(List.of(), MetadataCommandReply.OK);
+
+    private RestoreMetadataCommandHandler() {}
+
+    static MetadataCommandResult decide(ClusterImage image, RestoreStep step) {
+        return switch (step) {
+            case RestoreStep.Undelete undelete -> undelete(image, undelete);
+            case RestoreStep.Begin begin -> begin(image, begin);
+            case RestoreStep.Adopt adopt ->
+                image.remote().isBeingRestored() ? adopt(image, adopt) : noRestoreInProgress();
+            case RestoreStep.Create create ->
+                image.remote().isBeingRestored()
+                        ? create(image, create.topic(), create.topic().topic().name(), create.placementSeed(), 0)
+                        : noRestoreInProgress();
+            case RestoreStep.AdoptReplicas found -> RestoredReplicaAdopter.adopt(image, found);
+            case RestoreStep.Finish finish -> finish(image, finish.origin());
+        };
+    }
+
+    private static MetadataCommandResult undelete(ClusterImage image, RestoreStep.Undelete step) {
+        Optional<String> restoredAs = image.topic(step.id()).map(TopicImage::name);
+        if (restoredAs.isPresent()) {
+            return step.newName().isEmpty() || restoredAs.get().equals(step.newName())
+                    ? UNCHANGED
+                    : MetadataCommandResult.refused(
+                            ErrorCode.TOPIC_ALREADY_EXISTS,
+                            "the topic with the id " + step.id() + " exists, and has the name " + restoredAs.get());
+        }
+        DeletedTopicRecord deleted = image.remote().deletedTopics().get(step.id());
+        if (deleted == null) {
+            return MetadataCommandResult.refused(ErrorCode.UNKNOWN_TOPIC, "no deleted topic has the id " + step.id());
+        }
+        String name = deleted.topic().name();
+        if (deleted.isPurging()) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.RESTORE_FAILED,
+                    "topic " + name
+                            + " cannot be restored: it was purged or remote.storage.delete.delay.ms has passed, and its objects are being deleted");
+        }
+        String wanted = step.newName().isEmpty() ? name : step.newName();
+        if (image.topic(wanted).isPresent()) {
+            return MetadataCommandResult.refused(
+                    ErrorCode.TOPIC_ALREADY_EXISTS,
+                    "another topic has the name " + wanted + " now; restore the deleted one under a free name with:"
+                            + " lograft topic restore " + name + " --as NEW");
+        }
+        Optional<TopicImage> sealed = image.hostedTopic(step.id());
+        boolean isRenamed = !wanted.equals(name) && image.supports(Feature.RENAMED_EPOCHS);
+        if (sealed.isPresent()) {
+            TopicImage topic = isRenamed ? renamed(sealed.get()) : sealed.get();
+            return TopicMetadataCommandHandler.checkNewName(image, wanted)
+                    .orElseGet(() -> DeletedTopicSealer.unseal(topic, wanted));
+        }
+        DeletedTopicRecord shape =
+                deleted.hasAllTails() ? deleted : OffsetGapPlanner.afterUploads(image, deleted, id -> 0, 1);
+        MetadataCommandResult created =
+                create(image, isRenamed ? renamed(shape) : shape, wanted, step.placementSeed(), step.timeMs());
+        return !image.supports(Feature.RESTORE_EPOCHS)
+                ? created
+                : new MetadataCommandResult(
+                        created.records().stream()
+                                .map(record -> record instanceof PartitionRecord partition
+                                        ? withoutDirectories(partition)
+                                        : record)
+                                .toList(),
+                        created.reply());
+    }
+
+    /** Clients number their batches by a topic's name, so leaders have to know from which epoch on it has its name. */
+    private static TopicImage renamed(TopicImage sealed) {
+        return sealed.withGrowth(sealed.growth()
+                .withRenamedEpochs(sealed.partitions().stream()
+                        .map(partition -> partition.leaderEpoch() + 1)
+                        .toList()));
+    }
+
+    private static DeletedTopicRecord renamed(DeletedTopicRecord deleted) {
+        TopicRecord topic = deleted.topic();
+        List<Integer> epochs = Collections.nCopies(deleted.partitionCount(), deleted.nextEpoch());
+        return new DeletedTopicRecord(
+                topic.with(topic.configs(), topic.growth().withRenamedEpochs(epochs)),
+                deleted.partitionCount(),
+                deleted.replicationFactor(),
+                deleted.deletedMs(),
+                deleted.isPurging(),
+                deleted.nextEpoch(),
+                deleted.uploadedTails());
+    }
+
+    /**
+     * Unassigns the replicas' directories, so that brokers delete any old log. A broker that missed the deletion still
+     * has one, with records that the restore has discarded.
+     */
+    private static PartitionRecord withoutDirectories(PartitionRecord restored) {
+        return new PartitionRecord(
+                restored.id(),
+                restored.replicas().stream()
+                        .map(replica -> new ReplicaAssignment(replica.broker(), DirectoryId.UNASSIGNED))
+                        .toList(),
+                restored.isr(),
+                List.of(),
+                List.of(),
+                restored.leader(),
+                restored.leaderEpoch(),
+                restored.partitionEpoch(),
+                restored.lastUncleanEpoch(),
+                Optional.empty());
+    }
+
+    /** Recreates the topic. If there are fewer brokers than it had replicas, it gets one replica on each. */
+    private static MetadataCommandResult create(
+            ClusterImage image, DeletedTopicRecord former, String name, long placementSeed, long restoredMs) {
+        TopicRecord topic = former.topic();
+        TopicDefaults asBefore = new TopicDefaults(
+                former.partitionCount(), former.replicationFactor(), topic.minInsyncReplicas(), topic.flushMode());
+        MetadataCommandResult created = TopicMetadataCommandHandler.create(
+                image,
+                new MetadataCommand.CreateTopic(
+                        topic.id(), name, 0, 0, topic.configs(), asBefore, placementSeed, false, false));
+        List<MetadataRecord> records = new ArrayList<>();
+        for (MetadataRecord record : created.records()) {
+            records.add(
+                    switch (record) {
+                        case PartitionRecord partition -> continued(partition, former.nextEpoch());
+                        case TopicRecord fresh
+                        when image.supports(Feature.RESTORE_EPOCHS) -> continued(fresh, former, restoredMs);
+                        default -> record;
+                    });
+        }
+        if (!records.isEmpty() && image.remote().deletedTopics().containsKey(topic.id())) {
+            records.add(new MetadataRecord.RemoveDeletedTopicRecord(topic.id(), 0));
+        }
+        return new MetadataCommandResult(records, created.reply());
+    }
+
+    /**
+     * Groups need the epoch to lower their offsets, and the times to read added partitions from their start. A topic that
+     * has lost nothing does not count as restored.
+     */
+    private static TopicRecord continued(TopicRecord created, DeletedTopicRecord former, long restoredMs) {
+        return new TopicRecord(
+                created.id(),
+                created.name(),
+                created.minInsyncReplicas(),
+                created.flushMode(),
+                created.configs(),
+                created.internal(),
+                former.topic().growth().withWantedReplicas(created.growth().wantedReplicaCount()),
+                former.hasAllTails() ? former.topic().restoredEpoch() : former.nextEpoch(),
+                former.hasAllTails() ? 0 : restoredMs);
+    }
+
+    /** Describes a topic in the form from which a restore creates it. */
+    public static DeletedTopicRecord asDeletedTopic(TopicImage topic) {
+        int replicaCount = Math.max(topic.replicationFactor(), topic.growth().wantedReplicaCount());
+        return new DeletedTopicRecord(
+                topic.toRecord(), topic.partitions().size(), replicaCount, 0, false, nextEpoch(topic));
+    }
+
+    /** An epoch above all of the topic's. It leaves one out, which then counts as unclean. */
+    public static int nextEpoch(TopicImage topic) {
+        return 2
+                + topic.partitions().stream()
+                        .mapToInt(partition -> Math.max(partition.leaderEpoch(), partition.partitionEpoch()))
+                        .max()
+                        .orElseThrow();
+    }
+
+    /** The records that were not uploaded are lost, so the epoch before this one counts as unclean. */
+    static PartitionRecord continued(PartitionRecord created, int epoch) {
+        return startingAt(created, epoch, epoch - 1);
+    }
+
+    private static PartitionRecord startingAt(PartitionRecord created, int epoch, int lastUncleanEpoch) {
+        return new PartitionRecord(
+                created.id(),
+                created.replicas(),
+                created.isr(),
+                List.of(),
+                List.of(),
+                created.leader(),
+                epoch,
+                epoch,
+                lastUncleanEpoch,
+                Optional.empty());
+    }
+
+    /** In a restored topic, every epoch below that of the restore stands for offsets from before it. */
+    static PartitionRecord addedTo(TopicImage topic, PartitionRecord created) {
+        return topic.restoredEpoch() == 0
+                ? created
+                : startingAt(created, topic.restoredEpoch(), created.lastUncleanEpoch());
+    }
+
+    /** Why this cluster cannot be restored from that one; empty if it can, or if that restore has begun already. */
+    public static Optional<String> blockedReason(ClusterImage image, String source) {
+        if (image.remote().origin().isPresent()) {
+            return image.remote()
+                    .origin()
+                    .filter(origin -> !origin.source().equals(source))
+                    .map(origin -> "this cluster is restored from cluster " + origin.source());
+        }
+        return whyNotEmpty(image);
+    }
+
+    /** Returns the reason why the cluster is not empty enough to be restored, or no value if a restore may begin. */
+    public static Optional<String> whyNotEmpty(ClusterImage image) {
+        List<String> topics = image.topics().stream()
+                .filter(topic -> !topic.internal())
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+        if (!topics.isEmpty()) {
+            return Optional.of(
+                    "only an empty cluster can be restored, and this one has topics: " + Amount.some(topics));
+        }
+        // A producer with the id of one in the restored records could have its batches taken for that one's retries.
+        return image.nextProducerId() == 0
+                ? Optional.empty()
+                : Optional.of("this cluster has handed out producer ids that the restored records may have too;"
+                        + " stop all clients, and start the brokers with empty directories");
+    }
+
+    private static MetadataCommandResult begin(ClusterImage image, RestoreStep.Begin step) {
+        Optional<String> blockedReason = blockedReason(image, step.source());
+        if (blockedReason.isPresent()) {
+            return MetadataCommandResult.refused(ErrorCode.RESTORE_FAILED, blockedReason.get());
+        }
+        return image.remote().origin().isPresent()
+                ? UNCHANGED
+                : new MetadataCommandResult(
+                        List.of(
+                                new MetadataRecord.ProducerIdsRecord(step.nextProducerId()),
+                                new OriginRecord(step.source(), false, List.of(), 0)),
+                        MetadataCommandReply.OK);
+    }
+
+    /** A topic that an earlier run has created may have uploaded since, so its pointers stay. */
+    private static MetadataCommandResult adopt(ClusterImage image, RestoreStep.Adopt step) {
+        List<MetadataRecord> records = new ArrayList<>();
+        step.logs().stream().filter(log -> isNew(image, log.id().topic())).forEach(records::add);
+        step.deletedTopics().stream()
+                .filter(deleted -> isNew(image, deleted.topic().id()))
+                .forEach(records::add);
+        return new MetadataCommandResult(records, MetadataCommandReply.OK);
+    }
+
+    /** Returns true if the id belongs to neither an existing nor a deleted topic of this cluster. */
+    public static boolean isNew(ClusterImage image, TopicId topic) {
+        return image.topic(topic).isEmpty() && !image.remote().deletedTopics().containsKey(topic);
+    }
+
+    private static MetadataCommandResult finish(ClusterImage image, OriginRecord wanted) {
+        Optional<OriginRecord> present =
+                image.remote().origin().filter(origin -> origin.source().equals(wanted.source()));
+        if (present.isEmpty() || !wanted.isComplete()) {
+            return noRestoreInProgress();
+        }
+        return present.get().takenOver().isEmpty() && !present.get().equals(wanted)
+                ? new MetadataCommandResult(List.of(wanted), MetadataCommandReply.OK)
+                : UNCHANGED;
+    }
+
+    private static MetadataCommandResult noRestoreInProgress() {
+        return MetadataCommandResult.refused(ErrorCode.RESTORE_FAILED, "no such restore is under way");
+    }
+}
