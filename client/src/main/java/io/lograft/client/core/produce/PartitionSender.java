@@ -404,7 +404,8 @@ public final class PartitionSender {
 
     private void pump(long nowMs, boolean isOtherLingerEnded, List<PartitionSenderEffect> effects) {
         boolean hasWork = !unacknowledged.isEmpty() || source.oldestMs() != ProducerBatchSource.NONE;
-        if (!hasWork || leader == NO_LEADER || nowMs < blockedUntilMs) {
+        // A record may have arrived since a stopped sender failed the waiting ones. Its wake-up fails it too.
+        if (!hasWork || stoppedBy != null || leader == NO_LEADER || nowMs < blockedUntilMs) {
             return;
         }
         if (config.isIdempotent() && identity == null) {

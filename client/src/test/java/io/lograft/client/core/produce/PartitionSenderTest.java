@@ -10,8 +10,10 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.Compression;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 class PartitionSenderTest {
@@ -71,6 +73,41 @@ class PartitionSenderTest {
 
         on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 1, true)));
         assertThat(sequence(sent(add("d")).get(0))).isZero();
+    }
+
+    @Test
+    void aStoppedSenderDoesNotSendARecordThatArrivesDuringAnEvent() {
+        Queue<String> arriving = new ArrayDeque<>();
+        ProducerBatchSource racing = new ProducerBatchSource() {
+            @Override
+            public ProducerBatch take(boolean mayTakeOpen) {
+                return source.take(mayTakeOpen);
+            }
+
+            @Override
+            public long oldestMs() {
+                long oldestMs = source.oldestMs();
+                if (!arriving.isEmpty()) {
+                    append(arriving.remove());
+                }
+                return oldestMs;
+            }
+
+            @Override
+            public boolean hasClosed() {
+                return source.hasClosed();
+            }
+        };
+        sender = new PartitionSender(PARTITION, new PartitionSenderConfig(5, 5, DELIVERY_MS, 400, true, true), racing);
+        on(new PartitionSenderEvent.LeaderIs(1, 0));
+        on(new PartitionSenderEvent.IdentityGranted(new ProducerIdentity(7, (short) 0, true)));
+        refuse(sent(add("a")).get(0), ErrorCode.OUT_OF_ORDER_SEQUENCE);
+
+        arriving.add("b");
+        assertThat(sent(on(PartitionSenderEvent.Wake.INSTANCE))).isEmpty();
+
+        on(PartitionSenderEvent.Wake.INSTANCE);
+        assertThat(outcomes).containsExactly("a OUT_OF_ORDER_SEQUENCE", "b OUT_OF_ORDER_SEQUENCE");
     }
 
     @Test
