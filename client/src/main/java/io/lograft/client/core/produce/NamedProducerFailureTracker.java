@@ -44,19 +44,28 @@ public final class NamedProducerFailureTracker {
         return blocksLaterRecords(code) || (code == ErrorCode.INVALID_TIMESTAMP && !hasExplicitTimestamp);
     }
 
-    /** Returns the failure to report for a record and all later ones in its topic or partition, with advice. */
-    public static Failure explain(Failure cause, Object place, long sequence) {
-        Failure stop = cause.withRemedy(Failure.Remedy.RESEND_RECORDS)
-                .withDetail(SCOPE, place)
-                .withDetail(SEQUENCE, sequence);
-        return advise(stop, ADVICE);
+    /**
+     * Returns the failure to report for a record and all later ones in its topic or partition, with advice. If the
+     * cause is an earlier stop, the details keep its sequence, because the application must resend from there.
+     */
+    public static Failure explain(Failure cause, Object scope, long sequence) {
+        Failure stop = cause.remedy() == Failure.Remedy.RESEND_RECORDS
+                ? cause
+                : cause.withRemedy(Failure.Remedy.RESEND_RECORDS)
+                        .withDetail(SCOPE, scope)
+                        .withDetail(SEQUENCE, sequence);
+        return stop.withAdvice(failedRecords(scope, sequence) + ADVICE);
     }
 
     /** Returns a failure of {@link #explain} whose message ends with this advice. */
     public static Failure advise(Failure stop, String advice) {
         return stop.withoutAdvice()
-                .withAdvice("all records of " + stop.details().get(SCOPE) + " from sequence "
-                        + stop.details().get(SEQUENCE) + " on have failed: " + advice);
+                .withAdvice(
+                        failedRecords(stop.details().get(SCOPE), stop.details().get(SEQUENCE)) + advice);
+    }
+
+    private static String failedRecords(Object scope, Object sequence) {
+        return "all records of " + scope + " from sequence " + sequence + " on have failed: ";
     }
 
     /** Returns why the topic is stopped, or null if it is not. */
