@@ -11,6 +11,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /** What the packages of this module may use; a new import has to be allowed here first. */
 @AnalyzeClasses(
@@ -37,7 +39,9 @@ class PurityTest {
                             "java.util.stream")
                     // Java parses properties only from a reader, which here is one over a string.
                     .or(JavaClass.Predicates.belongToAnyOf(
-                            StringReader.class, IOException.class, UncheckedIOException.class)))
+                            StringReader.class, IOException.class, UncheckedIOException.class))
+                    // FutureErrors takes a failure out of these wrappers.
+                    .or(JavaClass.Predicates.belongToAnyOf(CompletionException.class, ExecutionException.class)))
             .because("the words of the domain are pure values, and so is how people write them");
 
     @ArchTest
@@ -72,7 +76,8 @@ class PurityTest {
             .resideInAnyPackage("io.lograft.model..", "io.lograft.record..")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("java\\.io\\.(File|Random|Console).*|java\\.lang\\.(Thread|Process|Runtime|System\\$).*")
+            .haveNameMatching(
+                    "java\\.io\\.(File|Random|Console).*|java\\.lang\\.(Thread|Process|Runtime(?!Exception)|System\\$).*")
             .orShould()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()

@@ -1,6 +1,5 @@
 package io.lograft.model;
 
-import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +15,7 @@ import java.util.stream.Stream;
  * @param details further values by name, such as {@link #DIVERGING_OFFSET}
  */
 public record Failure(
-        ErrorCode code, String message, String reason, Remedy remedy, String limit, Map<String, String> details)
-        implements Serializable {
+        ErrorCode code, String message, String reason, Remedy remedy, String limit, Map<String, String> details) {
     /** The detail with the address that the SDK tried last, if no broker could answer. */
     public static final String ADDRESS = "address";
 

@@ -50,6 +50,7 @@ final class MessageParsingTest {
             Map.entry("JsonBodies.java", "Jackson"),
             Map.entry("ReassignmentJsonReader.java", "Gson"),
             Map.entry("CanonicalJson.java", "Gson"),
+            Map.entry("KerberosTicketFailure.java", "the JDK"),
             Map.entry("LocalCluster.java", "the marker of the error line in a process's output"),
             Map.entry("Main.java", "gRPC"),
             Map.entry("SaslMechanisms.java", "a SASL message"),

@@ -148,7 +148,7 @@ final class StalledVoterMonitorTest {
         // Once it is back it gets the time anew.
         silentMs = 5;
         looks(61_000, 69_000, true);
-        assertThat(seen).containsExactly("1000 Silent", "61000 Heard");
+        assertThat(seen).containsExactly("1000 Silent", "61000 RespondsAgain");
         look(70_000, true);
         assertThat(seen).endsWith("70000 Alarm", "70000 TransferLeadership");
     }

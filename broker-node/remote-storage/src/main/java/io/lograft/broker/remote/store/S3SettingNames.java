@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.store;
 
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
+
 /**
  * The names by which error messages refer to an object store's settings. They differ by caller: a broker has
  * configuration keys such as {@code remote.storage.url}, and a CLI command has options.
@@ -8,7 +10,8 @@ package io.lograft.broker.remote.store;
  * @param prefix the common beginning of all other names
  */
 public record S3SettingNames(String url, String prefix) {
-    public static final S3SettingNames BROKER = new S3SettingNames("remote.storage.url", "remote.storage.");
+    public static final S3SettingNames BROKER =
+            new S3SettingNames(RemoteStorageSettingTable.REMOTE_URL.key(), "remote.storage.");
 
     /** Returns the full name of a setting such as {@code region}. */
     public String of(String setting) {
