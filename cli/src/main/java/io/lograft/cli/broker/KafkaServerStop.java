@@ -3,7 +3,7 @@ package io.lograft.cli.broker;
 import io.lograft.broker.app.process.OsProcessState;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Deadline;
-import io.lograft.cli.local.ProcessTerminator;
+import io.lograft.cli.local.LocalProcessKiller;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,7 @@ final class KafkaServerStop {
             return 1;
         }
         try {
-            brokers.forEach(ProcessTerminator::terminate);
+            brokers.forEach(LocalProcessKiller::terminate);
         } catch (CliFailure foreign) {
             err.println("error: " + foreign.code() + ": " + foreign.getMessage());
             return 1;

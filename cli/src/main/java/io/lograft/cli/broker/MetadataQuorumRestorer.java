@@ -18,7 +18,7 @@ import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.ThreadedAsyncObjectStore;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.local.ReadyProbe;
-import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -108,7 +108,7 @@ public final class MetadataQuorumRestorer {
         if (!request.isDryRun()) {
             QuorumRestore.bootstrap(
                     quorum,
-                    MetadataImageRestorer.of(
+                    MetadataBackupRestorer.of(
                             recovery.map(ManifestPointerRecovery::image).orElse(image), System.currentTimeMillis()));
         }
         return new Restored(

@@ -238,7 +238,7 @@ public final class LocalCluster {
         List<Integer> running = new ArrayList<>();
         for (int id : layout.brokerIds()) {
             Optional<ProcessHandle> process = process(id);
-            process.ifPresent(ProcessTerminator::terminate);
+            process.ifPresent(LocalProcessKiller::terminate);
             process.ifPresent(found -> running.add(id));
         }
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -252,14 +252,14 @@ public final class LocalCluster {
     public long kill(int brokerId) throws IOException, InterruptedException {
         ProcessHandle process = process(checked(brokerId))
                 .orElseThrow(() -> new CliFailure("UNAVAILABLE", "broker " + brokerId + " does not run"));
-        ProcessTerminator.kill(process);
+        LocalProcessKiller.kill(process);
         awaitEnd(brokerId, Duration.ofSeconds(10));
         return process.pid();
     }
 
     /** Stops a broker in an orderly way, if it runs, and kills it if it has not stopped in time. */
     public void stop(int brokerId, Duration timeout) throws IOException, InterruptedException {
-        process(checked(brokerId)).ifPresent(ProcessTerminator::terminate);
+        process(checked(brokerId)).ifPresent(LocalProcessKiller::terminate);
         awaitEnd(brokerId, timeout);
     }
 
@@ -483,7 +483,7 @@ public final class LocalCluster {
         Optional<ProcessHandle> process = process(brokerId);
         BooleanSupplier hasEnded = () -> process.isEmpty() || OsProcessState.of(process.get()) == OsProcessState.ENDED;
         if (!new Deadline(timeout).until(hasEnded, POLL_MS)) {
-            ProcessTerminator.kill(process.orElseThrow());
+            LocalProcessKiller.kill(process.orElseThrow());
             Deadline.unlimited().until(hasEnded, POLL_MS);
         }
         Files.deleteIfExists(layout.processFile(brokerId));

@@ -177,9 +177,9 @@ class LocalClusterLayoutTest {
                     case "info" -> info;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
-        assertThatThrownBy(() -> ProcessTerminator.terminate(other))
+        assertThatThrownBy(() -> LocalProcessKiller.terminate(other))
                 .hasMessage("process 5134 belongs to root; run the command as root");
-        assertThatThrownBy(() -> ProcessTerminator.kill(other)).hasMessageStartingWith("process 5134 belongs to root");
+        assertThatThrownBy(() -> LocalProcessKiller.kill(other)).hasMessageStartingWith("process 5134 belongs to root");
     }
 
     @Test

@@ -32,8 +32,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Validates ACLs, role memberships, quotas and entries that block a user. It detects entries that can never match a
- * request, such as an ACL with a malformed host, which would be stored but have no effect. Does no I/O.
+ * Validates ACLs, role memberships, quotas and blocked users. It detects those that can never match a request, such as
+ * an ACL with a malformed host, which would be stored but have no effect. Does no I/O.
  */
 public final class AccessEntryValidator {
     private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]+");

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The state of a mirror (which copies topics from another cluster) that is kept in the metadata to survive a broker's
- * crash. It is stored only if the cluster supports {@link Feature#MIRROR_PROGRESS}.
+ * What a mirror needs to end its copying safely, either as planned (a promotion) or without its source (a failover). It
+ * is kept in the metadata to survive a broker's crash. It is stored only if the cluster supports
+ * {@link Feature#MIRROR_PROGRESS}.
  *
  * @param attempt the promotion or failover that has neither completed nor been undone
  * @param groupsAtRisk the groups that could skip records after a failover, each with the topics that it reads

@@ -59,7 +59,7 @@ public final class MetadataCommandDispatcher {
             case MetadataCommand.AddPartitions add ->
                 MirrorCommandHandler.checkNotMirrored(image, add.name())
                         .orElseGet(() -> TopicMetadataCommandHandler.addPartitions(image, add));
-            case MetadataCommand.ChangeTopics several -> TopicMetadataBatchHandler.decide(image, index, several);
+            case MetadataCommand.ChangeTopics several -> ChangeTopicsCommandHandler.decide(image, index, several);
             case MetadataCommand.AddMissingReplicas add -> ReplicationFactorTopUpPlanner.decide(image);
             case MetadataCommand.AlterTopic alter -> AlterTopicSettingsHandler.alter(image, alter);
             case MetadataCommand.AlterAccess alter -> AlterAccessHandler.decide(image, alter);

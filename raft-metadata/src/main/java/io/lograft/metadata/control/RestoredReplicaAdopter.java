@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Updates partition assignments after the cluster metadata is restored from a backup ({@link MetadataImageRestorer}). A
+ * Updates partition assignments after the cluster metadata is restored from a backup ({@link MetadataBackupRestorer}). A
  * replica may have moved to another broker or disk since the backup, so this class adds the location where its log is
  * found now.
  *
@@ -34,7 +34,7 @@ public final class RestoredReplicaAdopter {
      * have diverged.
      */
     public static boolean acceptsAdoption(ClusterImage image, PartitionImage partition) {
-        return image.supports(Feature.REPLICA_ADOPTION) && MetadataImageRestorer.awaitsResume(image, partition);
+        return image.supports(Feature.REPLICA_ADOPTION) && MetadataBackupRestorer.awaitsResume(image, partition);
     }
 
     static MetadataCommandResult adopt(ClusterImage image, RestoreStep.AdoptReplicas step) {

@@ -9,8 +9,8 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.PartitionElectionKind;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.MetadataCommandDispatcher;
-import io.lograft.metadata.control.MetadataImageRestorer;
 import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -66,8 +66,9 @@ class MetadataBackupTest {
     @Test
     void aLaterRestoreOfAnOlderBackupUsesNoNumberAgain() {
         long wallMs = 1_800_000_000_000L;
-        ClusterImage first = MetadataImageRestorer.of(MetadataImageRestorer.of(world.image(), wallMs - 60_000), wallMs);
-        ClusterImage second = MetadataImageRestorer.of(world.image(), wallMs + 60_000);
+        ClusterImage first =
+                MetadataBackupRestorer.of(MetadataBackupRestorer.of(world.image(), wallMs - 60_000), wallMs);
+        ClusterImage second = MetadataBackupRestorer.of(world.image(), wallMs + 60_000);
 
         assertThat(first.offlineCount()).isEqualTo(2);
         assertThat(second.index()).isGreaterThan(first.index());
@@ -84,7 +85,7 @@ class MetadataBackupTest {
         if (isSealed) {
             world.submit(new MetadataCommand.DeleteTopic("single", Optional.empty()));
         }
-        ClusterImage image = MetadataImageRestorer.of(world.image(), 1_800_000_000_000L);
+        ClusterImage image = MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L);
         BrokerId former =
                 image.hostedPartition(single).orElseThrow().replicaIds().getFirst();
         BrokerImage present = image.broker(new BrokerId(former.value() % 3 + 1)).orElseThrow();
@@ -120,8 +121,8 @@ class MetadataBackupTest {
 
     @Test
     void restoredMetadataAwaitAResumeUntilEachPartitionHasHadALeader() {
-        assertThat(MetadataImageRestorer.awaitsResume(world.image())).isFalse();
-        ClusterImage image = MetadataImageRestorer.of(world.image(), 1_800_000_000_000L);
+        assertThat(MetadataBackupRestorer.awaitsResume(world.image())).isFalse();
+        ClusterImage image = MetadataBackupRestorer.of(world.image(), 1_800_000_000_000L);
         BrokerId broker = new BrokerId(1);
         List<PartitionId> both = List.of(partition, new PartitionId(partition.topic(), 1));
         MetadataCommand letIn = new MetadataCommand.UnfenceBroker(
@@ -130,7 +131,7 @@ class MetadataBackupTest {
                         .map(id -> new LostReplica(id, LostReplica.Cause.DISK, 0, 9))
                         .toList());
         image = after(image, letIn);
-        assertThat(MetadataImageRestorer.awaitsResume(image)).isTrue();
+        assertThat(MetadataBackupRestorer.awaitsResume(image)).isTrue();
 
         image = after(image, new MetadataCommand.ElectLeaders(both, PartitionElectionKind.UNCLEAN));
         assertThat(image.offlineCount()).isZero();
@@ -139,7 +140,7 @@ class MetadataBackupTest {
                 new MetadataCommand.FenceBrokers(
                         List.of(image.broker(broker).orElseThrow().ref())));
         assertThat(image.offlineCount()).isEqualTo(2);
-        assertThat(MetadataImageRestorer.awaitsResume(image))
+        assertThat(MetadataBackupRestorer.awaitsResume(image))
                 .as("offline for another reason")
                 .isFalse();
     }

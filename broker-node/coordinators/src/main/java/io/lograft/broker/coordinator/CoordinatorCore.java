@@ -20,15 +20,15 @@ public interface CoordinatorCore<Q, A> {
      */
     void replay(CoordinatorRecord record) throws IOException;
 
-    void loaded(CoordinatorCallContext<A> turn);
+    void loaded(CoordinatorEffectCollector<A> turn);
 
     /** Handles a request. Each request gets one reply, in this call or a later one. */
-    void handle(long requestId, Q request, CoordinatorCallContext<A> turn);
+    void handle(long requestId, Q request, CoordinatorEffectCollector<A> turn);
 
     /** Called when the connection of a pending request closes. The request still needs its reply. */
-    default void abandoned(long requestId, Q request, CoordinatorCallContext<A> turn) {}
+    default void abandoned(long requestId, Q request, CoordinatorEffectCollector<A> turn) {}
 
-    void tick(CoordinatorCallContext<A> turn);
+    void tick(CoordinatorEffectCollector<A> turn);
 
     /** Called when the shard discards this core. */
     default void dropped() {}

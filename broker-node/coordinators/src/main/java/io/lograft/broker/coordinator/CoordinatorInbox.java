@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  */
 public interface CoordinatorInbox<A> {
     /** Runs the event in a turn of its own on the shard's loop, unless the core has been replaced by then. */
-    void post(Consumer<CoordinatorCallContext<A>> event);
+    void post(Consumer<CoordinatorEffectCollector<A>> event);
 
     /** Returns false once the coordinator's state machine has been replaced, so that work for the old one can stop. */
     boolean isCurrent();

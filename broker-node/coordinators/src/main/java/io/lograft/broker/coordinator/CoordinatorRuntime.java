@@ -101,7 +101,7 @@ public final class CoordinatorRuntime<C extends CoordinatorCore<Q, A>, Q, A> imp
     /**
      * Notifies every core that topics or partitions were added or removed. See {@link CoordinatorShard#topicsChanged}.
      */
-    public void topicsChanged(BiConsumer<C, CoordinatorCallContext<A>> change) {
+    public void topicsChanged(BiConsumer<C, CoordinatorEffectCollector<A>> change) {
         shards.values()
                 .forEach(hosted -> hosted.loop().execute(() -> hosted.shard().topicsChanged(change)));
     }

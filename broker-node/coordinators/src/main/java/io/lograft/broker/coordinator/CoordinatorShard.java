@@ -60,7 +60,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     private C core;
     private Inbox inbox;
     /** The newest change of topics that arrived while loading; null: none. */
-    private BiConsumer<C, CoordinatorCallContext<A>> newerTopics;
+    private BiConsumer<C, CoordinatorEffectCollector<A>> newerTopics;
 
     private long lastRequestId;
     private long tickDueMs = Long.MAX_VALUE;
@@ -296,7 +296,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
      * Notifies the core that topics or partitions were added or removed. Of the changes during loading, only the last
      * is delivered.
      */
-    public void topicsChanged(BiConsumer<C, CoordinatorCallContext<A>> change) {
+    public void topicsChanged(BiConsumer<C, CoordinatorEffectCollector<A>> change) {
         if (state == State.ACTIVE) {
             run(turn -> change.accept(core, turn));
         } else if (state == State.LOADING) {
@@ -304,7 +304,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
         }
     }
 
-    private void run(Consumer<CoordinatorCallContext<A>> event) {
+    private void run(Consumer<CoordinatorEffectCollector<A>> event) {
         event.accept(new CallContext());
         runEffects();
         scheduleTick(core.nextDeadlineMs());
@@ -381,11 +381,11 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
         private volatile boolean isCurrent = true;
 
         @Override
-        public void post(Consumer<CoordinatorCallContext<A>> event) {
+        public void post(Consumer<CoordinatorEffectCollector<A>> event) {
             loop.execute(() -> deliver(event));
         }
 
-        private void deliver(Consumer<CoordinatorCallContext<A>> event) {
+        private void deliver(Consumer<CoordinatorEffectCollector<A>> event) {
             if (isCurrent && state == State.LOADING) {
                 whenLoaded.add(() -> deliver(event));
             } else if (isCurrent) {
@@ -400,7 +400,7 @@ public final class CoordinatorShard<C extends CoordinatorCore<Q, A>, Q, A> {
     }
 
     /** Queues the effects of one call; {@link #runEffects} starts them after the core has returned. */
-    private final class CallContext implements CoordinatorCallContext<A> {
+    private final class CallContext implements CoordinatorEffectCollector<A> {
         private final long nowMs = loop.clock().nowMs();
         private final long wallMs = loop.clock().wallMs();
         private final boolean isWallSound = loop.isClockSound();

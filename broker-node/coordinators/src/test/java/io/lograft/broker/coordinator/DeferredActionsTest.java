@@ -109,17 +109,17 @@ final class DeferredActionsTest {
         }
 
         @Override
-        public void loaded(CoordinatorCallContext<String> turn) {}
+        public void loaded(CoordinatorEffectCollector<String> turn) {}
 
         @Override
-        public void handle(long requestId, String request, CoordinatorCallContext<String> turn) {
+        public void handle(long requestId, String request, CoordinatorEffectCollector<String> turn) {
             turn.append(List.of(new CoordinatorRecord(ByteString.copyFromUtf8(request), Optional.empty())));
             turn.whenCommitted(() -> actions.add(request));
             turn.reply(requestId, "decided");
         }
 
         @Override
-        public void tick(CoordinatorCallContext<String> turn) {
+        public void tick(CoordinatorEffectCollector<String> turn) {
             throw new AssertionError("no tick is due");
         }
 

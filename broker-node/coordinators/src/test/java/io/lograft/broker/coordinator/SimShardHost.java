@@ -96,7 +96,7 @@ public class SimShardHost<C extends CoordinatorCore<Q, A>, Q, A> {
         loop.execute(() -> gone.complete(null));
     }
 
-    public void topicsChanged(BiConsumer<C, CoordinatorCallContext<A>> change) {
+    public void topicsChanged(BiConsumer<C, CoordinatorEffectCollector<A>> change) {
         loop.execute(() -> shard.topicsChanged(change));
     }
 

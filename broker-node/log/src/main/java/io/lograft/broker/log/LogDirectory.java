@@ -381,7 +381,7 @@ public final class LogDirectory implements AutoCloseable {
     private List<String> partitionDirectories() throws IOException {
         List<String> all = new ArrayList<>();
         names().forEach(name -> all.add(name.toString()));
-        all.addAll(new DamagedLogStore(store).list().keySet());
+        all.addAll(new DamagedLogQuarantine(store).list().keySet());
         all.addAll(new TruncatedLogArchive(store).list());
         return all;
     }
@@ -475,22 +475,22 @@ public final class LogDirectory implements AutoCloseable {
 
     /**
      * Removes a closed or abandoned log like {@link #deletePartition}, but hands its files to the
-     * {@link DamagedLogStore} instead of deleting them.
+     * {@link DamagedLogQuarantine} instead of deleting them.
      */
     public void setAside(TopicPartition name, TopicId topicId) throws IOException {
         journals.keepFor(name.toString());
-        new DamagedLogStore(store).add(name, topicId);
+        new DamagedLogQuarantine(store).add(name, topicId);
         forgetCheckpoints(name);
     }
 
     /**
-     * Moves the {@link DamagedLogStore} of a partition to the {@link TruncatedLogArchive}, if they are older than an
+     * Moves the {@link DamagedLogQuarantine} of a partition to the {@link TruncatedLogArchive}, if they are older than an
      * unclean election. Returns their new names.
      */
     public List<String> keepDamaged(TopicPartition name, TopicId topicId, int uncleanEpoch) throws IOException {
         List<String> kept = new ArrayList<>();
         for (Map.Entry<String, PartitionId> log :
-                new DamagedLogStore(store).list().entrySet()) {
+                new DamagedLogQuarantine(store).list().entrySet()) {
             if (log.getValue().equals(new PartitionId(topicId, name.partition()))
                     && new PartitionFiles(store, log.getKey())
                                     .readEpochs()

@@ -1,6 +1,6 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.log.DamagedLogStore;
+import io.lograft.broker.log.DamagedLogQuarantine;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DesiredReplicaState;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the damaged replica logs that one log directory has moved aside ({@link DamagedLogStore}) until their replicas
+ * Tracks the damaged replica logs that one log directory has moved aside ({@link DamagedLogQuarantine}) until their replicas
  * are in sync again. It deletes such a log on request, but preserves it after an unclean election.
  *
  * <p>It caches which partitions have a damaged log, so that a call about any other partition needs no disk access.
@@ -30,7 +30,7 @@ final class DamagedLogTracker {
     private final Executor storage;
     private final DeletedLogPurger purger;
     private final ReplicaDependencies dependencies;
-    private final DamagedLogStore damaged;
+    private final DamagedLogQuarantine damaged;
     /** The partitions that may have a damaged log set aside here. */
     private final Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
     /**
@@ -45,7 +45,7 @@ final class DamagedLogTracker {
         this.storage = storage;
         this.purger = purger;
         this.dependencies = dependencies;
-        damaged = new DamagedLogStore(directory.store());
+        damaged = new DamagedLogQuarantine(directory.store());
     }
 
     /** Finds the logs that earlier processes have set aside. Runs on the storage thread. */

@@ -1,6 +1,6 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.log.DamagedLogStore;
+import io.lograft.broker.log.DamagedLogQuarantine;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DirectoryNameTruncator;
@@ -100,11 +100,12 @@ public final class UnclaimedLogPreserver {
         }
         // The election after a restore may choose a replica that has fewer records than a damaged one.
         for (TopicPartition name : damaged) {
-            String keptName = DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + DamagedLogStore.SUFFIX);
+            String keptName =
+                    DirectoryNameTruncator.of(name.topic(), "-" + name.partition() + DamagedLogQuarantine.SUFFIX);
             link(storage, name.toString(), place, keptName, IS_DAMAGED);
         }
         for (String name :
-                new DamagedLogStore(storage.directory().store()).list().keySet()) {
+                new DamagedLogQuarantine(storage.directory().store()).list().keySet()) {
             link(storage, name, place, name, IS_DAMAGED);
         }
     }

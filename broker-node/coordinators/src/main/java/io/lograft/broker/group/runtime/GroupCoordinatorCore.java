@@ -1,8 +1,8 @@
 package io.lograft.broker.group.runtime;
 
 import io.lograft.broker.budget.GroupCoordinatorMemoryBudget;
-import io.lograft.broker.coordinator.CoordinatorCallContext;
 import io.lograft.broker.coordinator.CoordinatorCore;
+import io.lograft.broker.coordinator.CoordinatorEffectCollector;
 import io.lograft.broker.coordinator.CoordinatorInbox;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorRecord;
@@ -76,12 +76,12 @@ public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest,
     }
 
     @Override
-    public void loaded(CoordinatorCallContext<GroupReply> turn) {
+    public void loaded(CoordinatorEffectCollector<GroupReply> turn) {
         decide(turn, shard::loaded);
     }
 
     @Override
-    public void handle(long requestId, GroupRequest request, CoordinatorCallContext<GroupReply> turn) {
+    public void handle(long requestId, GroupRequest request, CoordinatorEffectCollector<GroupReply> turn) {
         if (fitsBudget(request)) {
             decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
         } else {
@@ -109,17 +109,17 @@ public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest,
     }
 
     @Override
-    public void abandoned(long requestId, GroupRequest request, CoordinatorCallContext<GroupReply> turn) {
+    public void abandoned(long requestId, GroupRequest request, CoordinatorEffectCollector<GroupReply> turn) {
         decide(turn, (now, effects) -> shard.abandoned(request.groupId(), requestId, now, effects));
     }
 
     /** Notifies the shard that topics or partitions were added or removed. */
-    public void topicsChanged(GroupCoordinatorTopicView topics, CoordinatorCallContext<GroupReply> turn) {
+    public void topicsChanged(GroupCoordinatorTopicView topics, CoordinatorEffectCollector<GroupReply> turn) {
         decide(turn, (now, effects) -> shard.topicsChanged(topics, now, effects));
     }
 
     @Override
-    public void tick(CoordinatorCallContext<GroupReply> turn) {
+    public void tick(CoordinatorEffectCollector<GroupReply> turn) {
         decide(turn, shard::tick);
     }
 
@@ -146,7 +146,7 @@ public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest,
     }
 
     private void decide(
-            CoordinatorCallContext<GroupReply> turn, BiConsumer<GroupShard.Clocks, List<GroupEffect>> call) {
+            CoordinatorEffectCollector<GroupReply> turn, BiConsumer<GroupShard.Clocks, List<GroupEffect>> call) {
         List<GroupEffect> effects = new ArrayList<>();
         call.accept(new GroupShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);
         count(shard.sizeBytes());
@@ -170,7 +170,7 @@ public final class GroupCoordinatorCore implements CoordinatorCore<GroupRequest,
      * Offsets may be spread over several batches. Records about members stay in one, so that the next coordinator reads
      * all of a change or none of it.
      */
-    private static void append(List<GroupRecord> records, CoordinatorCallContext<GroupReply> turn) {
+    private static void append(List<GroupRecord> records, CoordinatorEffectCollector<GroupReply> turn) {
         List<CoordinatorRecord> encoded =
                 records.stream().map(GroupRecordCodec::encode).toList();
         if (records.stream()

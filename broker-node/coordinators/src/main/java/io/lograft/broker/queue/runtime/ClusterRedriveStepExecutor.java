@@ -5,7 +5,7 @@ import io.lograft.broker.queue.ParsedDeadLetter;
 import io.lograft.broker.queue.redrive.DeadLetterSourceResolver;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.redrive.RedriveStep;
-import io.lograft.broker.queue.store.DeadLetterPositionCodec;
+import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.broker.service.FreshMetadataBarrier;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
@@ -66,7 +66,7 @@ record ClusterRedriveStepExecutor(
                     }
                     return ofGroup instanceof RedriveEvent.Positions positions
                             ? new RedriveEvent.Positions(
-                                    DeadLetterPositionCodec.positions(stored.getRedrivePositionsList()),
+                                    RedriveProgressCodec.positions(stored.getRedrivePositionsList()),
                                     positions.committed())
                             : ofGroup;
                 });
@@ -74,7 +74,7 @@ record ClusterRedriveStepExecutor(
 
     static CompletableFuture<AskAboutQueueResponse> advance(
             QueueContext context, String queue, PartitionId letters, DeadLetterPosition next) {
-        QueueLetterPosition.Builder position = DeadLetterPositionCodec.message(letters, next).toBuilder()
+        QueueLetterPosition.Builder position = RedriveProgressCodec.message(letters, next).toBuilder()
                 .setMetadataIndex(context.image().get().index());
         return context.peers()
                 .sendToStoreWithRetries(QueuePeerMessageCodec.requestFor(queue)
@@ -85,8 +85,7 @@ record ClusterRedriveStepExecutor(
     private CompletableFuture<RedriveEvent> read(RedriveStep.Read read) {
         QueueLettersRead.Builder message =
                 QueueLettersRead.newBuilder().setOffsetMin(read.offsetMin()).setEndOffset(read.endOffset());
-        read.from()
-                .ifPresent(from -> message.setFrom(DeadLetterPositionCodec.message(read.deadLetterPartition(), from)));
+        read.from().ifPresent(from -> message.setFrom(RedriveProgressCodec.message(read.deadLetterPartition(), from)));
         return context.peers()
                 .sendToLeader(QueuePeerMessageCodec.requestFor(queue, read.deadLetterPartition())
                         .setReadLetters(message)
@@ -97,7 +96,7 @@ record ClusterRedriveStepExecutor(
     private static RedriveEvent letters(QueueLettersFound found) {
         return new RedriveEvent.DeadLettersRead(
                 found.getLettersList().stream().map(RedriveMessageCodec::letter).toList(),
-                DeadLetterPositionCodec.position(found.getNext()),
+                RedriveProgressCodec.position(found.getNext()),
                 found.getEndOffset());
     }
 
@@ -144,7 +143,7 @@ record ClusterRedriveStepExecutor(
                         : group.commit(
                                 queue,
                                 store.deadLetterPartition(),
-                                DeadLetterPositionCodec.positions(response.getRedrivePositionsList())
+                                RedriveProgressCodec.positions(response.getRedrivePositionsList())
                                         .getOrDefault(store.deadLetterPartition(), store.next())));
     }
 

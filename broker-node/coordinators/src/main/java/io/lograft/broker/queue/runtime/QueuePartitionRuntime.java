@@ -12,7 +12,7 @@ import io.lograft.broker.queue.QueueWorkerKind;
 import io.lograft.broker.queue.RedriveCounts;
 import io.lograft.broker.queue.SelectedDeadLetters;
 import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
-import io.lograft.broker.queue.store.DeadLetterPositionCodec;
+import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -69,7 +69,7 @@ final class QueuePartitionRuntime {
         log = new CachingQueueLog(term.context, term.partition, term.epoch, term.loop, wake);
         core = new QueuePartitionStateMachine(log, policy, loaded.head(), loaded.pages());
         core.truncateTo(loaded.cutOffset());
-        core.loadRedriven(DeadLetterPositionCodec.progress(loaded.stored().getRedrivenList()));
+        core.loadRedriven(RedriveProgressCodec.progress(loaded.stored().getRedrivenList()));
         writer = new QueueStateWriter(term, core, loaded.stored(), wake);
         deadLetters = new DeadLetterWriter(term, core, loaded.stored().getIncarnation(), wake);
         formerLeasesEndMs = loaded.isTakenOver() ? term.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays retention on a partition until the queues that read it have written their expired, unfinished records to their
- * dead-letter topics. A new leader does not know which queues read the partition, so it polls every queue that is
- * configured to dead-letter expired records. The delay is bounded, because retention keeps the disk from filling.
+ * Delays retention on a partition until the queues that read it have written the unacknowledged records that retention
+ * would delete to their dead-letter topics. A new leader does not know which queues read the partition, so it queries
+ * every queue that is configured to dead-letter expired records. The delay is bounded, because retention keeps the disk
+ * from filling.
  *
  * <p>Owned by: one of the event loops that run queues, except for the methods of {@link RetentionHold}.
  */

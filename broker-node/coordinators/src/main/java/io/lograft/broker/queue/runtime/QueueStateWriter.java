@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.broker.queue.partition.QueuePartitionStateMachine;
 import io.lograft.broker.queue.partition.QueueStateWrite;
-import io.lograft.broker.queue.store.DeadLetterPositionCodec;
+import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.QueueHeadValue;
@@ -105,8 +105,7 @@ final class QueueStateWriter {
         write.pages()
                 .forEach((number, bytes) -> message.addPages(
                         QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));
-        write.redriven()
-                .forEach((letters, place) -> message.addRedriven(DeadLetterPositionCodec.message(letters, place)));
+        write.redriven().forEach((letters, place) -> message.addRedriven(RedriveProgressCodec.message(letters, place)));
         return term.newRequest().setWrite(message).build();
     }
 

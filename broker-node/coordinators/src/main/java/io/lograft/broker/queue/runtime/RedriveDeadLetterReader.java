@@ -4,7 +4,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.DeadLetterHeaders;
 import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.QueuePartitionAdminOperation;
-import io.lograft.broker.queue.store.DeadLetterPositionCodec;
+import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.broker.service.offset.OffsetLookupQuery;
 import io.lograft.broker.service.offset.OffsetLookupResult;
 import io.lograft.broker.service.read.FetchBufferPool;
@@ -188,7 +188,7 @@ final class RedriveDeadLetterReader {
 
     private void finish(DeadLetterPosition next) {
         end(AskAboutQueueResponse.newBuilder()
-                .setLettersRead(found.setNext(DeadLetterPositionCodec.message(partition, next)))
+                .setLettersRead(found.setNext(RedriveProgressCodec.message(partition, next)))
                 .build());
     }
 

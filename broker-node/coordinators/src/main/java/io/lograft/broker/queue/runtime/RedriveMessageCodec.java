@@ -6,7 +6,7 @@ import io.lograft.broker.queue.DeadLetterPosition;
 import io.lograft.broker.queue.DeadRecordReference;
 import io.lograft.broker.queue.ParsedDeadLetter;
 import io.lograft.broker.queue.redrive.RedriveCursor;
-import io.lograft.broker.queue.store.DeadLetterPositionCodec;
+import io.lograft.broker.queue.store.RedriveProgressCodec;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueLetter;
@@ -74,8 +74,7 @@ public final class RedriveMessageCodec {
                         .map(QueuePeerMessageCodec::bytes)
                         .toList());
         cursor.next()
-                .ifPresent(
-                        next -> message.setNext(DeadLetterPositionCodec.message(cursor.deadLetterPartition(), next)));
+                .ifPresent(next -> message.setNext(RedriveProgressCodec.message(cursor.deadLetterPartition(), next)));
         return message.build().toByteString();
     }
 
@@ -92,7 +91,7 @@ public final class RedriveMessageCodec {
             return Optional.of(new RedriveCursor(
                     new PartitionId(topicId(message.getTopicId()), message.getPartition()),
                     message.hasNext()
-                            ? Optional.of(DeadLetterPositionCodec.position(message.getNext()))
+                            ? Optional.of(RedriveProgressCodec.position(message.getNext()))
                             : Optional.empty(),
                     message.getEndOffset(),
                     message.getWaitingTopicIdsList().stream()

@@ -2,8 +2,8 @@ package io.lograft.broker.queue.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lograft.broker.coordinator.CoordinatorCallContext;
 import io.lograft.broker.coordinator.CoordinatorCore;
+import io.lograft.broker.coordinator.CoordinatorEffectCollector;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.broker.queue.partition.DecodedQueueStatePage;
 import io.lograft.broker.queue.partition.QueueStateHeader;
@@ -102,14 +102,14 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     @Override
-    public void loaded(CoordinatorCallContext<AskAboutQueueResponse> turn) {
+    public void loaded(CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         remindAtMs = turn.nowMs() + REMIND_EVERY_MS;
         remindAllAtMs = remindAtMs;
         sweep(turn);
     }
 
     /** Removes the state of deleted topics, and the pages that a crash during a reset has left. */
-    public void sweep(CoordinatorCallContext<AskAboutQueueResponse> turn) {
+    public void sweep(CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         stored.heads().forEach((key, head) -> {
             if (deletions.isDeleted(key.getTopicId(), head.getMetadataIndex())) {
                 turn.append(List.of(change(key, ByteString.EMPTY)));
@@ -135,7 +135,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
         stored.positions()
                 .forEach((key, position) -> starts.add(new Start(
                         key.getQueue(),
-                        DeadLetterPositionCodec.partition(position),
+                        RedriveProgressCodec.partition(position),
                         position.getOffset(),
                         OptionalInt.of(position.getLeaderEpoch()),
                         position.getLeaderEpoch())));
@@ -190,7 +190,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
 
     @Override
     public void handle(
-            long requestId, AskAboutQueueRequest request, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+            long requestId, AskAboutQueueRequest request, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         QueueLogKey key = QueueLogKey.newBuilder()
                 .setQueue(request.getQueue())
                 .setTopicId(request.getTopicId())
@@ -213,7 +213,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     private AskAboutQueueResponse load(
-            QueueLogKey key, QueueLoad load, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+            QueueLogKey key, QueueLoad load, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         Optional<QueueHeadValue> former = stored.head(key);
         if (former.isEmpty() && !load.getCreates()) {
             return DONE;
@@ -267,7 +267,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     private AskAboutQueueResponse write(
-            QueueLogKey key, QueueWrite write, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+            QueueLogKey key, QueueWrite write, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         QueueHeadValue head = stored.head(key).orElse(null);
         if (head == null || head.getFence() != write.getFence() || write.getNumber() > head.getWriteCount() + 1) {
             return fenced();
@@ -296,7 +296,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     private AskAboutQueueResponse reset(
-            QueueLogKey key, QueueReset reset, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+            QueueLogKey key, QueueReset reset, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         Optional<QueueHeadValue> former = stored.head(key);
         if (former.isPresent() && former.get().getLeaderEpoch() > reset.getLeaderEpoch()) {
             return fenced();
@@ -316,14 +316,14 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
         return DONE;
     }
 
-    private void removePages(QueueLogKey pagesKey, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+    private void removePages(QueueLogKey pagesKey, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         for (long page : List.copyOf(stored.pages(pagesKey).keySet())) {
             turn.append(List.of(change(pagesKey.toBuilder().setPage(page).build(), ByteString.EMPTY)));
         }
     }
 
     private AskAboutQueueResponse registerTopic(
-            String queue, QueueTopicEnrolment enrolment, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+            String queue, QueueTopicEnrolment enrolment, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         // The queue may know the topic under the name that it had before a restore.
         QueueTopicValue firstSeen = stored.topics(queue).values().stream()
                 .filter(known -> known.getTopicId().equals(enrolment.getTopic().getTopicId()))
@@ -338,7 +338,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     private AskAboutQueueResponse unregisterTopics(
-            String queue, List<String> names, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+            String queue, List<String> names, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         for (String name : names) {
             if (stored.topics(queue).containsKey(name)) {
                 turn.append(List.of(change(topicKey(queue, name), ByteString.EMPTY)));
@@ -351,7 +351,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
     }
 
     private AskAboutQueueResponse changePositions(
-            String queue, QueuePositionsChange requested, CoordinatorCallContext<AskAboutQueueResponse> turn) {
+            String queue, QueuePositionsChange requested, CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         if (requested.getRemoveAll()) {
             positionsOf(queue).keySet().forEach(key -> turn.append(List.of(change(key, ByteString.EMPTY))));
         }
@@ -363,7 +363,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
                     .build();
             QueueLetterPosition former = positionsOf(queue).get(key);
             if (former == null
-                    || DeadLetterPositionCodec.position(former).isBefore(DeadLetterPositionCodec.position(position))) {
+                    || RedriveProgressCodec.position(former).isBefore(RedriveProgressCodec.position(position))) {
                 turn.append(List.of(change(key, position.toByteString())));
             }
         }
@@ -411,7 +411,7 @@ public final class QueueStateShard implements CoordinatorCore<AskAboutQueueReque
      * within its epoch: after a reset, or if a load fails.
      */
     @Override
-    public void tick(CoordinatorCallContext<AskAboutQueueResponse> turn) {
+    public void tick(CoordinatorEffectCollector<AskAboutQueueResponse> turn) {
         boolean isForAll = turn.nowMs() >= remindAllAtMs;
         remindAtMs = turn.nowMs() + REMIND_EVERY_MS;
         remindAllAtMs = isForAll ? turn.nowMs() + REMIND_ALL_EVERY_MS : remindAllAtMs;

@@ -1,7 +1,7 @@
 package io.lograft.broker.transaction.runtime;
 
-import io.lograft.broker.coordinator.CoordinatorCallContext;
 import io.lograft.broker.coordinator.CoordinatorCore;
+import io.lograft.broker.coordinator.CoordinatorEffectCollector;
 import io.lograft.broker.coordinator.CoordinatorInbox;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorRecord;
@@ -89,17 +89,17 @@ public final class TransactionCoordinatorCore implements CoordinatorCore<Transac
     }
 
     @Override
-    public void loaded(CoordinatorCallContext<TransactionReply> turn) {
+    public void loaded(CoordinatorEffectCollector<TransactionReply> turn) {
         decide(turn, shard::loaded);
     }
 
     @Override
-    public void handle(long requestId, TransactionRequest request, CoordinatorCallContext<TransactionReply> turn) {
+    public void handle(long requestId, TransactionRequest request, CoordinatorEffectCollector<TransactionReply> turn) {
         decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
     }
 
     @Override
-    public void tick(CoordinatorCallContext<TransactionReply> turn) {
+    public void tick(CoordinatorEffectCollector<TransactionReply> turn) {
         decide(turn, shard::tick);
     }
 
@@ -113,7 +113,7 @@ public final class TransactionCoordinatorCore implements CoordinatorCore<Transac
     }
 
     private void decide(
-            CoordinatorCallContext<TransactionReply> turn,
+            CoordinatorEffectCollector<TransactionReply> turn,
             BiConsumer<TransactionShard.Clocks, List<TransactionEffect>> call) {
         List<TransactionEffect> effects = new ArrayList<>();
         call.accept(new TransactionShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);

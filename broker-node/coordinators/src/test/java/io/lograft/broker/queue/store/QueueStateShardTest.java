@@ -3,7 +3,7 @@ package io.lograft.broker.queue.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lograft.broker.coordinator.CoordinatorCallContext;
+import io.lograft.broker.coordinator.CoordinatorEffectCollector;
 import io.lograft.broker.coordinator.CoordinatorRecord;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -58,7 +58,7 @@ final class QueueStateShardTest {
         }
     }
 
-    private final class Turn implements CoordinatorCallContext<AskAboutQueueResponse> {
+    private final class Turn implements CoordinatorEffectCollector<AskAboutQueueResponse> {
         AskAboutQueueResponse answer;
 
         @Override

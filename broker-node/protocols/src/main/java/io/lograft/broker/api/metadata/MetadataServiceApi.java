@@ -7,7 +7,7 @@ import io.lograft.broker.monitoring.KafkaUnreachableLeaderFinder;
 import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.GrpcUnaryResponder;
-import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -73,7 +73,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                 .setWantedVoterCount(shortage.wantedCount())
                 .addAllMissingVoters(ClusterMetadataProtoEncoder.numbers(shortage.missing()))
                 .addAllUnreachableLeaders(ClusterMetadataProtoEncoder.numbers(KafkaUnreachableLeaderFinder.of(image)))
-                .setAwaitsResume(MetadataImageRestorer.awaitsResume(image))
+                .setAwaitsResume(MetadataBackupRestorer.awaitsResume(image))
                 .setTopicCount(image.topicCount())
                 .setPartitionCount(image.partitionCount())
                 .setUnderReplicatedPartitions(image.underReplicatedCount())

@@ -14,7 +14,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommandReply;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.RestoreStep;
-import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
@@ -260,7 +260,7 @@ public final class ClusterRestore {
                     .flatMap(log -> log.pointer().extent().epochs().stream())
                     .mapToInt(EpochStart::epoch)
                     .reduce(0, Math::max);
-            long numberingMs = MetadataImageRestorer.numberingMs(
+            long numberingMs = MetadataBackupRestorer.numberingMs(
                     backup.image(),
                     uploadedEpoch,
                     backup.metadata().timeMs(),
@@ -275,7 +275,7 @@ public final class ClusterRestore {
                     backup,
                     plan,
                     () -> finished(request.getTakeOver() && blockedReason.isEmpty(), backup.image()),
-                    MetadataImageRestorer.nextProducerId(backup.image(), numberingMs),
+                    MetadataBackupRestorer.nextProducerId(backup.image(), numberingMs),
                     context.random());
             Run run = new Run(steps, new RestoreManifestCopier(context, finder), access);
             CompletableFuture<Void> done =

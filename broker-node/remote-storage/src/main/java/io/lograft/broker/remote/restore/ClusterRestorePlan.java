@@ -9,7 +9,7 @@ import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
-import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.control.RestoreMetadataCommandHandler;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -53,7 +53,7 @@ final class ClusterRestorePlan {
             Map<String, String> defaults) {
         this.defaults = defaults;
         this.saved = saved;
-        this.epochMin = MetadataImageRestorer.epochAt(wallMs);
+        this.epochMin = MetadataBackupRestorer.epochAt(wallMs);
         Map<TopicId, List<RestorableRemoteLog>> logs = found.stream()
                 .flatMap(one -> one.log().stream())
                 .filter(log -> !log.isGivenUpIn(saved))

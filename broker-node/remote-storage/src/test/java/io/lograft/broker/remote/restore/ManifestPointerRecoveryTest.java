@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.service.offset.OffsetLookupQuery.Position;
 import io.lograft.metadata.command.MetadataRecord;
-import io.lograft.metadata.control.MetadataImageRestorer;
+import io.lograft.metadata.control.MetadataBackupRestorer;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -213,7 +213,7 @@ final class ManifestPointerRecoveryTest {
         assertThat(broker.image().remote().deletedTopics().get(ORDERS.topic()).deletedMs())
                 .isPositive();
 
-        ClusterImage restored = MetadataImageRestorer.of(broker.image(), broker.wallMs());
+        ClusterImage restored = MetadataBackupRestorer.of(broker.image(), broker.wallMs());
 
         assertThat(restored.remote().deletedTopics().get(ORDERS.topic()).deletedMs())
                 .isZero();

@@ -15,8 +15,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Runs queries of a replica's state on its partition loop. Any thread may submit one, and the callback runs on the
- * loop. If the loop is overloaded, a method returns false and never calls back.
+ * Lets request handlers query a replica's leadership, offsets and producers. Each query runs on the event loop that
+ * owns the replica. Any thread may submit one, and the callback runs on the loop. If the loop is overloaded, a method
+ * returns false and never calls back.
  */
 public final class LocalReplicaStateQueries {
     private final ReplicaContext context;

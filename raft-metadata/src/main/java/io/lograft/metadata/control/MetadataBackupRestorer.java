@@ -15,13 +15,13 @@ import java.util.stream.LongStream;
 
 /**
  * Turns a metadata backup into an image from which a new quorum can safely start. The cluster may have changed in any
- * way since the backup, so epochs, indexes and producer ids jump ahead, and no ISR is trusted.
+ * way since the backup, so epochs, Raft indexes and producer ids jump ahead, and no ISR is trusted.
  *
- * <p>Because the epochs have jumped, each broker's log directories look older than its last registration. So the broker
- * treats its logs as out of date, reports the end of each log, and leaves the ISRs. Partitions have no leader until an
- * operator's unclean election picks the replica with the longest log.
+ * <p>Each log directory stores its broker's last epoch, which after the jump is older than that in the metadata. So the
+ * broker treats its logs as out of date, reports the end of each log, and leaves the ISRs. Partitions have no leader
+ * until an operator's unclean election picks the replica with the longest log.
  */
-public final class MetadataImageRestorer {
+public final class MetadataBackupRestorer {
     /** The start of 2020. Seconds since then fit into an epoch until 2088. */
     private static final long ORIGIN_SECONDS = 1_577_836_800;
 
@@ -34,7 +34,7 @@ public final class MetadataImageRestorer {
     /** Room for the epochs and producer ids that were used after a backup, if the clock does not provide it. */
     private static final long LEAD_SECONDS = 600;
 
-    private MetadataImageRestorer() {}
+    private MetadataBackupRestorer() {}
 
     /**
      * Returns the image that a new quorum starts with. Its epochs, index and producer ids are derived from the clock,

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param <A> the response type
  */
-public interface CoordinatorCallContext<A> {
+public interface CoordinatorEffectCollector<A> {
     /** Returns the monotonic time, for deadlines. */
     long nowMs();
 

@@ -12,13 +12,13 @@ import java.util.List;
  * Handles {@link MetadataCommand.ChangeTopics}, a batch of topic commands in one log entry. Each command sees the
  * changes of those before it.
  */
-final class TopicMetadataBatchHandler {
-    private TopicMetadataBatchHandler() {}
+final class ChangeTopicsCommandHandler {
+    private ChangeTopicsCommandHandler() {}
 
     static MetadataCommandResult decide(ClusterImage image, long index, MetadataCommand.ChangeTopics command) {
         List<MetadataCommand> changes = command.changes();
         // Readers of a change expect that the topics of its partition records exist afterwards.
-        if (!changes.stream().allMatch(TopicMetadataBatchHandler::keepsTopics)
+        if (!changes.stream().allMatch(ChangeTopicsCommandHandler::keepsTopics)
                 && !changes.stream().allMatch(MetadataCommand.DeleteTopic.class::isInstance)) {
             return MetadataCommandResult.refused(
                     ErrorCode.INVALID_REQUEST,

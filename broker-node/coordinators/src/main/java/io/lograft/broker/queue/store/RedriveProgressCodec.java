@@ -16,8 +16,8 @@ import java.util.TreeSet;
  * Converts positions in dead-letter partitions, and the progress of a redrive (the redelivery of a queue's dead
  * letters), to and from protobuf messages.
  */
-public final class DeadLetterPositionCodec {
-    private DeadLetterPositionCodec() {}
+public final class RedriveProgressCodec {
+    private RedriveProgressCodec() {}
 
     public static QueueLetterPosition message(PartitionId letters, DeadLetterPosition position) {
         return QueueLetterPosition.newBuilder()

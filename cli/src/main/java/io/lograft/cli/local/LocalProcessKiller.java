@@ -3,8 +3,8 @@ package io.lograft.cli.local;
 import io.lograft.cli.CliFailure;
 
 /** Sends SIGTERM or SIGKILL to processes on this machine. */
-public final class ProcessTerminator {
-    private ProcessTerminator() {}
+public final class LocalProcessKiller {
+    private LocalProcessKiller() {}
 
     /**
      * Sends SIGTERM. Throws CliFailure if the process belongs to another user, so that the caller does not wait for an

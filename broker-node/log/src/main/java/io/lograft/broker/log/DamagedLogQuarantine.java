@@ -17,14 +17,14 @@ import java.util.regex.Pattern;
  * logs are no longer in use: the partition is normally copied again from another replica. They are kept for an
  * operator, in case the other replicas never return.
  */
-public final class DamagedLogStore {
+public final class DamagedLogQuarantine {
     public static final String SUFFIX = "-damaged";
 
     private static final Pattern NAME = Pattern.compile(".+-(\\d{1,9})\\.([0-9a-f]{32})(\\.\\d+)?" + SUFFIX);
 
     private final FileStore store;
 
-    public DamagedLogStore(FileStore store) {
+    public DamagedLogQuarantine(FileStore store) {
         this.store = store;
     }
 
