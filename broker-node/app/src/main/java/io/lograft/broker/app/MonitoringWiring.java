@@ -18,7 +18,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.group.GroupOffsetsSummary;
-import io.lograft.broker.host.ScrubService;
+import io.lograft.broker.host.RepairService;
 import io.lograft.broker.http.HealthAndMetricsEndpoints;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MetricFamily;
@@ -76,7 +76,7 @@ final class MonitoringWiring implements AutoCloseable {
             ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             SecurityWiring security,
-            ScrubService scrubs,
+            RepairService repairs,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
@@ -94,7 +94,7 @@ final class MonitoringWiring implements AutoCloseable {
         TopicPolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
                 new OperationsServiceApi.LocalSources(
-                        parts.state(), eventLog, settings, partitions.replicas(), policies, scrubs::damaged),
+                        parts.state(), eventLog, settings, partitions.replicas(), policies, repairs::damaged),
                 parts.clientCommands(),
                 security::upgradeBlockedReason,
                 peers,

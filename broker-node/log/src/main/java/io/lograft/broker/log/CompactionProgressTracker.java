@@ -18,6 +18,8 @@ final class CompactionProgressTracker {
     private long markersGoneBelow;
     /** Whether the renames of a compacted segment are not yet durable. */
     private boolean hasUnsyncedRenames;
+    /** Whether a repair has changed the log since the running compaction began. */
+    private boolean isOutdated;
 
     /** With a damaged or deleted checkpoint, any tombstone below the log end is taken to be gone. */
     CompactionProgressTracker(PartitionFiles files, long logEndOffset) throws IOException {
@@ -48,7 +50,10 @@ final class CompactionProgressTracker {
         List<Segment> old = replacement.old();
         int first = segments.indexOf(old.getFirst());
         int end = first + old.size();
-        if (first < 0 || end >= segments.size() || !segments.subList(first, end).equals(old)) {
+        if (isOutdated
+                || first < 0
+                || end >= segments.size()
+                || !segments.subList(first, end).equals(old)) {
             return false;
         }
         // The checkpoint has to record the loss of tombstones before the swap removes them.
@@ -68,10 +73,21 @@ final class CompactionProgressTracker {
     /** A compaction begins, at this count of truncations. */
     void begin(long truncations) {
         truncationsBefore = truncations;
+        isOutdated = false;
+    }
+
+    /** Prepares for a repair, after which the log has this checkpoint. A running compaction no longer counts. */
+    void beginRepair(CompactionCheckpoint next) throws IOException {
+        isOutdated = true;
+        syncRenames();
+        store(next);
     }
 
     /** A compaction has finished; where the log was truncated meanwhile it may have to be done again. */
     void compacted(Compaction.Result result, long truncations) throws IOException {
+        if (isOutdated) {
+            return;
+        }
         if (checkpoint.equals(CompactionCheckpoint.NOTHING)) {
             // The checkpoint comes first, because a horizon without one is taken for damage.
             files.writeCompaction(checkpoint);

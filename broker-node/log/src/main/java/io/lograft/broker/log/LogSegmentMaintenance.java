@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.compact.CompactionTransactionState;
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.io.FileDeletionTask;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -88,11 +89,20 @@ final class LogSegmentMaintenance {
     }
 
     Optional<CompactionPolicy.Plan> compactionPlan(long highWatermark, long nowMs) {
-        return compactions.plan(
-                contents.sealed().views(),
-                Math.min(contents.producers().lastStableOffset(highWatermark), flushTracker.recoveryPoint()),
-                contents.config().cleanup(),
-                nowMs);
+        KnownDamage damage = contents.damage().known();
+        // Compaction must not pass damage: it would remove tombstones that the damaged records still need.
+        long intactEnd = damage.firstDoubtfulOffset();
+        if (damage.firstFilledGap().isPresent()) {
+            return Optional.empty();
+        }
+        long stableEnd = Math.min(contents.producers().lastStableOffset(highWatermark), flushTracker.recoveryPoint());
+        return compactions
+                .plan(
+                        contents.sealed().views(),
+                        Math.min(stableEnd, intactEnd),
+                        contents.config().cleanup(),
+                        nowMs)
+                .filter(plan -> damage.isEmpty() || plan.end() > plan.dirtyFrom());
     }
 
     Compaction beginCompaction(CompactionPolicy.Plan plan, long nowMs, Compaction.Context context) {
@@ -142,6 +152,10 @@ final class LogSegmentMaintenance {
 
     long compactionReach() {
         return Math.max(compactingBelow, compactions.checkpoint().cleanedTo());
+    }
+
+    void discard(FileDeletionTask task) {
+        discarded.add(task);
     }
 
     List<FileDeletionTask> takeDiscarded() {

@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.damage.KnownDamage;
 import io.lograft.broker.log.io.AtomicFileIo;
 import io.lograft.broker.log.io.CheckpointFile;
 import io.lograft.broker.log.io.DiskFullException;
@@ -47,6 +48,9 @@ record PartitionFiles(FileStore store, String directory) {
     /** Added to the names of the first segment of a log that starts within a batch, before it takes its place. */
     static final String FIRST_SUFFIX = ".first";
 
+    /** Added to the names of a segment that a repair writes. Every version deletes such a leftover. */
+    static final String REBUILT_SUFFIX = ".rebuilt.tmp";
+
     private static final String SWAP_SUFFIX = ".swap";
     /** Suffix of the file that says at which offset the log is starting over. */
     private static final String START_OVER_SUFFIX = ".start-over";
@@ -61,6 +65,7 @@ record PartitionFiles(FileStore store, String directory) {
     private static final String METADATA = "partition.metadata";
     private static final String EPOCHS = "leader-epoch-checkpoint";
     private static final String TRUNCATION_POINT = "truncation-point";
+    private static final String DAMAGE = "damaged-ranges";
     private static final String LOST_PRODUCERS = "lost-producers";
 
     /** The content of {@code partition.metadata}. */
@@ -84,6 +89,12 @@ record PartitionFiles(FileStore store, String directory) {
             }
         }
         return offsets;
+    }
+
+    /** Returns the offset with which the name of the file at this path begins. */
+    static OptionalLong offsetOf(String path) {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        return name.length() > OFFSET_DIGITS ? parseOffset(name.substring(0, OFFSET_DIGITS)) : OptionalLong.empty();
     }
 
     private static OptionalLong parseOffset(String digits) {
@@ -428,5 +439,31 @@ record PartitionFiles(FileStore store, String directory) {
 
     void deleteTruncationPoint() throws IOException {
         store.delete(directory + "/" + TRUNCATION_POINT);
+    }
+
+    /** Reads what is known about the log's damage. Returns empty if that file is damaged itself. */
+    Optional<KnownDamage> readDamage() throws IOException {
+        String path = directory + "/" + DAMAGE;
+        return store.exists(path)
+                ? CheckpointFile.read(store, path).flatMap(KnownDamage::parse)
+                : Optional.of(KnownDamage.NONE);
+    }
+
+    /** Stores the damage durably. If a gap cannot be stored, the log must not be used any more, even if the disk is only full. */
+    void writeDamage(KnownDamage damage) throws IOException {
+        String path = directory + "/" + DAMAGE;
+        try {
+            if (damage.isEmpty()) {
+                store.delete(path);
+                store.syncDirectory(directory);
+            } else {
+                CheckpointFile.replace(store, path, damage.lines());
+            }
+        } catch (DiskFullException full) {
+            // A range without a gap is merely found again, and an outdated entry costs only a scan.
+            if (!damage.gaps().isEmpty()) {
+                throw new IOException(path + ": no room to record the damage", full);
+            }
+        }
     }
 }

@@ -51,6 +51,7 @@ public final class PartitionLog {
     private final LogAppender appender;
     private final LogTruncation truncation;
     private final LogSegmentMaintenance maintenance;
+    private final LogDamage damage;
 
     PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
             throws IOException {
@@ -63,6 +64,7 @@ public final class PartitionLog {
         this.appender = new LogAppender(name, contents);
         this.truncation = new LogTruncation(name, contents, compactions);
         this.maintenance = new LogSegmentMaintenance(contents, compactions);
+        this.damage = new LogDamage(contents, compactions, maintenance);
     }
 
     /** Returns the topic name and partition number. Any thread. */
@@ -137,7 +139,7 @@ public final class PartitionLog {
      * {@link ProducerStates#check(BatchHeader, SentSequences, long)}.
      */
     public SequenceCheckResult checkSequence(BatchHeader header, SentSequences sent, long fromOffset) {
-        return contents.producers().check(header, sent, fromOffset);
+        return contents.damage().checkSequence(contents.producers(), header, sent, fromOffset);
     }
 
     /** Records the sequences sent beside the batch appended last, which the log itself does not hold. */
@@ -220,7 +222,8 @@ public final class PartitionLog {
             long offset, LogReadSizeLimit limit, long endOffsetExclusive, SegmentReadCache.Loan memory)
             throws IOException {
         return LogReader.consistently(contents::view, view -> {
-            LogReadResult read = LogReader.read(view, offset, limit, endOffsetExclusive, memory);
+            LogReadResult read =
+                    LogReader.read(view, offset, limit, LogReader.decidedEnd(view, offset, endOffsetExclusive), memory);
             long end = read instanceof LogReadResult.Batches batches ? batches.nextOffset() : offset;
             return new ReadCommittedResult(read, view.aborted(offset, end));
         });
@@ -312,29 +315,11 @@ public final class PartitionLog {
         return contents.view().segmentInfos();
     }
 
-    // ---- scrubbing
+    // ---- damage
 
-    /** Any thread. Verifies about so many bytes of one segment's file, from an offset or the log start on. */
-    public SegmentVerificationResult verify(long offset, int bytesMax) throws IOException {
-        return LogReader.consistently(contents::view, view -> SegmentVerificationResult.of(view, offset, bytesMax));
-    }
-
-    /** Returns the offset at which reading can continue after this damaged one. Any thread. */
-    public long readableAfter(long damagedOffset) {
-        return NextReadableOffsetFinder.after(contents.view(), damagedOffset);
-    }
-
-    /**
-     * Plans a repair with another replica's batches. Returns empty unless the batch at this offset is damaged and they
-     * fit exactly. Any thread.
-     */
-    public Optional<SegmentRepairPatch> planPatch(long offset, ByteBuffer offered) throws IOException {
-        return LogReader.consistently(contents::view, view -> SegmentRepairPatch.plan(view, offset, offered));
-    }
-
-    /** Writes a patch, without an fsync. False if its segment has changed or left since it was planned. */
-    public boolean patch(SegmentRepairPatch patch) throws IOException {
-        return patch.writeTo(contents.view());
+    /** Returns the operations that find and repair damaged ranges. Any thread. */
+    public LogDamage damage() {
+        return damage;
     }
 
     // ---- truncating

@@ -78,6 +78,11 @@ final class ProducerSnapshotFiles {
         return Optional.empty();
     }
 
+    /** Returns the summary in the newest snapshot, which a clean shutdown writes at the log end. */
+    Optional<SegmentSummary> lastSummary() throws IOException {
+        return offsets.isEmpty() ? Optional.empty() : summaryAt(offsets.last());
+    }
+
     /** Deletes those above this offset; true if there were any. */
     boolean deleteAbove(long offset) throws IOException {
         List<Long> above = List.copyOf(offsets.tailSet(offset, false));

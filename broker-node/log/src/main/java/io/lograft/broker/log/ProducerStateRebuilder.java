@@ -1,6 +1,7 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.budget.ProducerStateBudget;
+import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
@@ -10,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Rebuilds a partition's producer states, and finds its aborted transactions, by replaying the log from a producer
- * snapshot. It reads transaction markers whole, and only the headers of other batches. Not thread-safe.
+ * snapshot. It passes over damaged ranges, and lists them as {@link #gaps}. Not thread-safe.
  */
 final class ProducerStateRebuilder {
     private final List<Segment> segments;
@@ -18,6 +19,7 @@ final class ProducerStateRebuilder {
     private final String name;
     private final ProducerStateBudget budget;
     private final ProducerStates producers = new ProducerStates();
+    private final List<ProducerStateGap> gaps = new ArrayList<>();
     private long offset;
 
     private ProducerStateRebuilder(String name, List<Segment> segments, ProducerStateBudget budget, long nowMs) {
@@ -84,12 +86,13 @@ final class ProducerStateRebuilder {
     List<AbortedTransaction> advanceTo(long end) throws IOException {
         List<AbortedTransaction> aborts = new ArrayList<>();
         try (ProducerStateLimiter limiter = new ProducerStateLimiter(name, budget, producers)) {
-            LeaderEpochReplay.forEachBatch(segments, offset, end, (scanner, file) -> {
-                if (scanner.header().isControl()) {
-                    scanner.requireChecksum();
-                    producers.controlAppended(scanner.bytes(), 0, nowMs).ifPresent(aborts::add);
+            LeaderEpochReplay.forEachBatch(segments, offset, end, (walker, file) -> {
+                if (walker.isAtDamage()) {
+                    gaps.add(ProducerStateGap.after(producers, walker.damage().range()));
+                } else if (walker.header().isControl()) {
+                    producers.controlAppended(walker.bytes(), 0, nowMs).ifPresent(aborts::add);
                 } else {
-                    producers.appended(scanner.header(), nowMs);
+                    producers.appended(walker.header(), nowMs);
                 }
                 limiter.added(nowMs);
             });
@@ -104,5 +107,10 @@ final class ProducerStateRebuilder {
 
     ProducerStates producers() {
         return producers;
+    }
+
+    /** Returns the damaged ranges that this replay has passed so far. */
+    List<ProducerStateGap> gaps() {
+        return gaps;
     }
 }

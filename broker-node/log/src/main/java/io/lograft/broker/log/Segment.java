@@ -1,15 +1,20 @@
 package io.lograft.broker.log;
 
-import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.IntactBatchFinder.Boundary;
+import io.lograft.broker.log.damage.DamagePlaceholder;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.SegmentSummary;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One log segment: an append-only file of batches, with its {@link SegmentIndexes}. The transactions that its markers
@@ -30,6 +35,8 @@ final class Segment {
     private boolean hasRemains;
     private AbortIndex aborts = AbortIndex.EMPTY;
     private boolean areAbortsUnwritten;
+    /** The known damaged ranges, ascending. The list is immutable, because views share it. */
+    private List<SegmentDamage> damage = List.of();
 
     private Segment(SegmentFiles files) throws IOException {
         this.files = files;
@@ -162,6 +169,32 @@ final class Segment {
         nextOffset = batch.nextOffset();
     }
 
+    /** Accounts for a damaged range at the end of the segment. */
+    void recordDamage(SegmentDamage found) {
+        addDamage(found);
+        indexes.indexNextBatch();
+        sizeBytes = Math.toIntExact(found.endPosition());
+        nextOffset = found.range().endOffset();
+    }
+
+    /** Notes damage among the batches that the segment already has. It replaces any known damage that it overlaps. */
+    void addDamage(SegmentDamage found) {
+        damage = Stream.concat(
+                        damage.stream().filter(known -> !known.range().overlaps(found.range())), Stream.of(found))
+                .sorted(Comparator.comparingLong(each -> each.range().startOffset()))
+                .toList();
+    }
+
+    List<SegmentDamage> damage() {
+        return damage;
+    }
+
+    /** Drops the aborts whose markers are at or above this offset, before they are computed again. */
+    void forgetAbortsFrom(long offset) {
+        aborts = aborts.below(offset);
+        areAbortsUnwritten = true;
+    }
+
     /** Accounts for a marker in this segment that aborts a transaction. */
     void aborted(AbortedTransaction transaction) {
         aborts = aborts.with(transaction);
@@ -249,6 +282,7 @@ final class Segment {
     /** Forgets all contents and both indexes, in memory and in the index files; the log file stays as it is. */
     void reset() throws IOException {
         indexes.clear();
+        damage = List.of();
         firstAppendMs = -1;
         forget();
     }
@@ -260,21 +294,53 @@ final class Segment {
     }
 
     /** Cuts the log file to the batches that lie wholly below the offset and makes both indexes fit, durably. */
-    void truncateTo(long offset, int indexIntervalBytes) throws IOException {
-        int end = sizeBytes;
+    void truncateTo(long offset, int indexIntervalBytes, EpochHistory epochs) throws IOException {
+        Boundary end = new Boundary(sizeBytes, nextOffset);
         deleteAborts();
         aborts = aborts.below(offset);
         areAbortsUnwritten = aborts.count() > 0;
-        indexes.truncateTo(offset);
-        if (!resume(end, offset, indexIntervalBytes)) {
-            reset();
-            Check.that(resume(end, offset, indexIntervalBytes), log.path() + " cannot be read below " + offset);
+        if (damage.isEmpty()) {
+            indexes.truncateTo(offset);
+        }
+        if (!damage.isEmpty() || !resume(end.position(), offset, indexIntervalBytes) || nextOffset != offset) {
+            rescanBelow(offset, end, indexIntervalBytes, epochs);
         }
         truncateTrailingBytes();
         log.force();
         hasRemains = false;
         if (isEmpty()) {
             firstAppendMs = -1;
+        }
+    }
+
+    /**
+     * Rebuilds the state of a damaged segment up to an offset. Placeholders replace damage that reaches that offset, so that
+     * the log still ends there after a restart.
+     */
+    private void rescanBelow(long offset, Boundary end, int indexIntervalBytes, EpochHistory epochs)
+            throws IOException {
+        SegmentWalker walker = new SegmentWalker(
+                log,
+                new Boundary(0, baseOffset),
+                end,
+                indexes.offsets().copyFrom(0).batches(baseOffset),
+                epochs);
+        long firstMs = firstAppendMs;
+        reset();
+        firstAppendMs = firstMs;
+        while (walker.next()
+                && (walker.nextOffset() < offset || (walker.nextOffset() == offset && !walker.isAtDamage()))) {
+            if (walker.isAtDamage()) {
+                recordDamage(walker.damage());
+            } else {
+                recordBatch(walker.header(), indexIntervalBytes);
+                indexes.spillIfRoom();
+            }
+        }
+        while (nextOffset < offset) {
+            ByteBuffer placeholder = DamagePlaceholder.of(nextOffset, offset, epochs);
+            log.write(sizeBytes, placeholder.duplicate());
+            recordDamage(SegmentDamage.ofPlaceholder(BatchHeader.read(placeholder, 0), sizeBytes));
         }
     }
 
@@ -367,6 +433,7 @@ final class Segment {
                 indexes.times(),
                 maxTimestampMs(),
                 firstAppendMs,
-                aborts);
+                aborts,
+                damage);
     }
 }

@@ -68,7 +68,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
     private final Queue<ReplicaRenamePlanner.Step> dueSteps = new ArrayDeque<>();
     private boolean isTakingSteps;
-    private volatile Repairs repairs = (directory, id, offset) -> false;
+    private volatile Repairs repairs = new Repairs() {};
 
     /** Later changes of the metadata are left to the next start. */
     private volatile boolean isStopping;
@@ -158,15 +158,20 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
     }
 
-    /** Repairs the damage that readers meet, in place. */
+    /** Repairs damaged ranges of running replicas. Any thread. */
     public interface Repairs {
-        /** Returns false if the replica must not wait for a repair. Called on the metadata loop. */
-        boolean offer(DirectoryId directory, PartitionId id, long offset);
+        /** Takes a failed read. Returns false if it concerns the replica as a whole. */
+        default boolean readFailed(DirectoryId directory, PartitionId id, IOException failure) {
+            return false;
+        }
+
+        /** Takes the regular report of a replica that has known damage. */
+        default void stillDamaged(DirectoryId directory, PartitionId id) {}
     }
 
-    /** Sets the handler for damage that readers find. Must be called before the first replica runs. */
-    public void repairBy(Repairs scrubs) {
-        repairs = scrubs;
+    /** Sets the handler for damaged ranges. Must be called before the first replica runs. */
+    public void repairBy(Repairs service) {
+        repairs = service;
     }
 
     /** Returns the handler for storage failures of the replicas in a directory. Any thread. */
@@ -184,16 +189,14 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
             @Override
             public void readFailed(PartitionId id, TopicPartition name, IOException failure) {
-                // Damage without an offset is in an index, which no other replica can repair.
-                if (!(failure instanceof CorruptLogException damage) || damage.offset() < 0) {
+                if (!repairs.readFailed(directory, id, failure)) {
                     report(id, name, failure);
-                    return;
                 }
-                loop.execute(() -> {
-                    if (!repairs.offer(directory, id, damage.offset())) {
-                        on(name, damageOf(id, damage));
-                    }
-                });
+            }
+
+            @Override
+            public void stillDamaged(PartitionId id) {
+                repairs.stillDamaged(directory, id);
             }
         };
     }

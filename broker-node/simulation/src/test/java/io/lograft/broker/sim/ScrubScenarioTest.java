@@ -3,7 +3,9 @@ package io.lograft.broker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.lograft.broker.host.LogDirectoryRepairer;
 import io.lograft.broker.host.LogDirectoryScrubber;
+import io.lograft.broker.host.RepairService;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.host.scrub.ScrubProgress;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -62,8 +64,8 @@ class ScrubScenarioTest {
 
             for (int broker = 1; broker <= 3; broker++) {
                 assertThat(AtomicFileIo.read(files(broker), FIRST)).isEqualTo(sound);
-                assertThat(scrub(broker).patches()).isPositive();
-                assertThat(scrub(broker).progress().damagedCount()).isZero();
+                assertThat(repairer(broker).patches()).isPositive();
+                assertThat(repairer(broker).damagedCount()).isZero();
             }
             assertThat(partition().partitionEpoch()).isEqualTo(epoch);
         });
@@ -77,26 +79,25 @@ class ScrubScenarioTest {
                 files(broker).flipBit(FIRST, 30, 0);
             }
             pass(4_000);
-            assertThat(List.of(1, 2, 3))
-                    .allMatch(broker -> scrub(broker).progress().damagedCount() == 1);
+            assertThat(List.of(1, 2, 3)).allMatch(broker -> repairer(broker).damagedCount() == 1);
 
             files(1).flipBit(FIRST, 30, 0);
-            cluster.await("the repairs", () -> scrub(2).patches() + scrub(3).patches() == 2);
+            cluster.await(
+                    "the repairs", () -> repairer(2).patches() + repairer(3).patches() == 2);
             assertThat(partition().partitionEpoch()).isEqualTo(epoch);
         });
     }
 
     @Test
-    void aFollowerWithAnUnreadableSegmentIsRefilled() {
+    void anUnreadableSegmentIsReplacedWhileItsFollowerStaysInSync() {
         tell(FAST, () -> {
             int follower = partition().leader() % 3 + 1;
+            int epoch = partition().partitionEpoch();
             files(follower).failReads(FIRST);
-
-            cluster.await("the loss", () -> partition().isr().size() == 2);
-            cluster.await("the refill", () -> partition().isr().size() == 3);
-            cluster.await(
-                    "the end of the alarm", () -> scrub(follower).progress().damagedCount() == 0);
-            assertThat(scrub(follower).findings()).isOne();
+            cluster.await("the repair", () -> repairer(follower).patches() == 1);
+            assertThat(repairer(follower).damagedCount()).isZero();
+            assertThat(repairer(follower).findings()).isOne();
+            assertThat(partition().partitionEpoch()).isEqualTo(epoch);
         });
     }
 
@@ -123,23 +124,27 @@ class ScrubScenarioTest {
         for (long seed = 1; seed <= 6; seed++) {
             cluster = new SimCluster(seed, workload, Mutation.NONE, false);
             cluster.scrub(FAST);
-            Set<LogDirectoryScrubber> scrubs = new HashSet<>();
-            collect(scrubs);
+            Set<RepairService> services = new HashSet<>();
+            collect(services);
             cluster.run();
 
-            assertThat(scrubs).as("seed %d", seed).allMatch(scrub -> scrub.findings() == 0);
+            assertThat(services)
+                    .as("seed %d", seed)
+                    .flatMap(RepairService::repairers)
+                    .allMatch(repairer -> repairer.findings() == 0);
 
-            assertThat(scrubs.stream().anyMatch(scrub -> scrub.verifiedBytes() > 0))
+            assertThat(services.stream()
+                            .flatMap(service -> service.scrubs().stream())
+                            .anyMatch(scrub -> scrub.verifiedBytes() > 0))
                     .isEqualTo(cluster.quorum().image().supports(Feature.SCRUB));
         }
     }
 
-    private void collect(Set<LogDirectoryScrubber> scrubs) {
+    private void collect(Set<RepairService> services) {
         cluster.machines().stream()
                 .filter(SimMachine::isRunning)
-                .forEach(machine ->
-                        scrubs.addAll(machine.process().member().scrubs().all()));
-        cluster.world().after(500, () -> collect(scrubs));
+                .forEach(machine -> services.add(machine.process().member().repairs()));
+        cluster.world().after(500, () -> collect(services));
     }
 
     private PartitionImage partition() {
@@ -151,7 +156,11 @@ class ScrubScenarioTest {
     }
 
     private LogDirectoryScrubber scrub(int broker) {
-        return cluster.process(broker).member().scrubs().all().getFirst();
+        return cluster.process(broker).member().repairs().scrubs().getFirst();
+    }
+
+    private LogDirectoryRepairer repairer(int broker) {
+        return cluster.process(broker).member().repairs().repairers().getFirst();
     }
 
     private void pass(long ms) {

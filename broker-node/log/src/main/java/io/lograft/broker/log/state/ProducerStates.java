@@ -105,7 +105,7 @@ public final class ProducerStates {
             return distance(firstSequence, lastSequence);
         }
 
-        long firstOffset() {
+        public long firstOffset() {
             return lastOffset - lastOffsetDelta();
         }
     }
@@ -427,6 +427,11 @@ public final class ProducerStates {
      */
     public long lastStableOffset(long highWatermark) {
         return unstable.stabilize(highWatermark);
+    }
+
+    /** Adds the unstable transactions that other states have seen ending below the offset at which these were loaded. */
+    public void addEndedBelow(ProducerStates other, long offset) {
+        unstable.addEndedBelow(other.unstable, offset);
     }
 
     /** Takes from other states which transactions have ended, below an offset, and are not stable yet. */

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.host.scrub.ScrubProgress;
+import io.lograft.broker.host.RepairService;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.monitoring.BrokerProcessInfo;
 import io.lograft.broker.monitoring.EventLog;
@@ -69,7 +69,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
             EffectiveSettingResolver settings,
             LocalReplicaDescriber replicas,
             TopicPolicyGuard policies,
-            Supplier<List<ScrubProgress.Point>> damage) {}
+            Supplier<List<RepairService.Damage>> damage) {}
 
     private static final int DAMAGED_REPLICAS_MAX = 100;
 
@@ -162,8 +162,8 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                                 .setTopic(topic.name())
                                 .setPartition(place.id().partition())
                                 .setBrokerId(state.self().value())
-                                .setOffset(place.offset())
-                                .setEndOffset(place.damageEnd())
+                                .setOffset(place.range().startOffset())
+                                .setEndOffset(place.range().endOffset())
                                 .build()))
                 .limit(DAMAGED_REPLICAS_MAX)
                 .toList();

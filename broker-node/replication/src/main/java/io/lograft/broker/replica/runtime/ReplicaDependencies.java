@@ -75,6 +75,9 @@ public record ReplicaDependencies(
             report(partition, name, failure);
         }
 
+        /** Reports that a running replica has known damage. It repeats this every second. */
+        default void stillDamaged(PartitionId partition) {}
+
         /** Returns true if the failure affects only one replica, not the whole directory. */
         static boolean isOfOneReplica(IOException failure) {
             return failure instanceof CorruptLogException || DiskFault.of(failure) == DiskFault.FILE;

@@ -539,7 +539,7 @@ public final class ReplicaRuntime {
     }
 
     /**
-     * Reports damage that cannot be repaired in place. The replica is refilled if another has all committed records.
+     * Reports damage that no other copy can fill. The replica is refilled if another has all committed records.
      * Any thread.
      */
     public void reportUnrepairable(IOException damage) {

@@ -119,6 +119,7 @@ final class ReplicationEffectExecutor {
             send.accept(new LogReadResult.Batches(List.of(), append.fromOffset(), 0));
         } else {
             log.readFromMemory(append.fromOffset(), permit.bytes())
+                    .or(() -> log.damage().placeholderAt(append.fromOffset()))
                     .ifPresentOrElse(send, () -> diskReader.begin(append, stream, permit.bytes(), send));
         }
     }
