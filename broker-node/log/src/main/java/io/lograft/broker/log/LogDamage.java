@@ -8,6 +8,8 @@ import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Finds, lists and repairs the damaged offset ranges of one {@link PartitionLog}. A damaged range keeps its offsets, so the log
@@ -41,13 +44,22 @@ public final class LogDamage {
         OUTDATED
     }
 
+    private final TopicPartition name;
+    private final TopicId topicId;
     private final PartitionLogState contents;
     private final CompactionProgressTracker compactions;
     private final LogSegmentMaintenance maintenance;
     /** Null unless a replay is in progress. */
     private ProducerStateRepair replay;
 
-    LogDamage(PartitionLogState contents, CompactionProgressTracker compactions, LogSegmentMaintenance maintenance) {
+    LogDamage(
+            TopicPartition name,
+            TopicId topicId,
+            PartitionLogState contents,
+            CompactionProgressTracker compactions,
+            LogSegmentMaintenance maintenance) {
+        this.name = name;
+        this.topicId = topicId;
         this.contents = contents;
         this.compactions = compactions;
         this.maintenance = maintenance;
@@ -87,8 +99,15 @@ public final class LogDamage {
     public void record(SegmentVerificationResult result) throws IOException {
         Optional<Segment> segment = find(result.segment());
         if (segment.isPresent() && result.truncations() == contents.truncations()) {
+            // A placeholder is unknown only if the file that recorded its gap is lost.
+            List<ProducerStateGap> gaps = result.damage().stream()
+                    .filter(found -> found.placeholderEpoch().isPresent()
+                            && !segment.get().damage().contains(found))
+                    .map(found ->
+                            new ProducerStateGap(found.range(), found.range().startOffset(), false))
+                    .toList();
             result.damage().forEach(segment.get()::addDamage);
-            contents.damageChanged(contents.damage().known());
+            contents.damageChanged(contents.damage().known().withGaps(gaps));
         }
     }
 
@@ -163,6 +182,14 @@ public final class LogDamage {
         if (!contents.flushTracker().isSettled(old)) {
             return Replacement.NOT_YET;
         }
+        if (rebuild.lacksUnreadableBytes()) {
+            // A read error may pass, so the old file may still be the only copy of some records.
+            new TruncatedLogArchive(contents.files().store())
+                    .keepLink(
+                            name,
+                            new PartitionFiles.Metadata(topicId, contents.view().flushMode()),
+                            old);
+        }
         replay = null;
         compactions.beginRepair(rebuild.compaction());
         contents.damageChanged(contents.damage().known().withGaps(rebuild.gaps()));
@@ -225,8 +252,19 @@ public final class LogDamage {
             return Optional.empty();
         }
         List<Segment> segments = contents.segments();
-        ProducerStates before = ProducerStateRebuilder.statesAt(
+        ProducerStateRebuilder earlier = ProducerStateRebuilder.before(
                 contents.files(), segments, contents.config().producerBudget(), range.startOffset(), nowMs);
+        earlier.advanceTo(range.startOffset());
+        ProducerStates before = earlier.producers();
+        Optional<DamagedRange> earlierRange = ranges().stream()
+                .takeWhile(other -> !other.equals(range))
+                .filter(other -> Stream.concat(earlier.gaps().stream(), known().gaps().stream())
+                        .anyMatch(gap -> gap.range().overlaps(other)))
+                .findFirst();
+        if (earlierRange.isPresent()
+                && (before.hasTransactions() || contents.producers().hasTransactions())) {
+            return earlierRange.map(GiveUpPlanner.Plan::notBefore);
+        }
         long end = LeaderEpochReplay.segmentOf(segments, range.endOffset()).nextOffset();
         Optional<List<ProducerStates.Entry>> atEnd =
                 ProducerSnapshotFiles.list(contents.files()).producersAt(end);

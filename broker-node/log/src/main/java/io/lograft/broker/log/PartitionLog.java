@@ -64,7 +64,7 @@ public final class PartitionLog {
         this.appender = new LogAppender(name, contents);
         this.truncation = new LogTruncation(name, contents, compactions);
         this.maintenance = new LogSegmentMaintenance(contents, compactions);
-        this.damage = new LogDamage(contents, compactions, maintenance);
+        this.damage = new LogDamage(name, topicId, contents, compactions, maintenance);
     }
 
     /** Returns the topic name and partition number. Any thread. */

@@ -224,7 +224,7 @@ final class PartitionLogState {
         active().recordDamage(copied);
         epochs = epochs.appended(placeholder.leaderEpoch(), placeholder.baseOffset());
         tail.clear();
-        damageChanged(damage.known().withGaps(List.of(ProducerStateGap.after(producers(), copied.range()))));
+        damageChanged(damage.known().withGaps(List.of(ProducerStateGap.pass(producers(), copied.range()))));
     }
 
     void startAt(long offset) {

@@ -88,7 +88,7 @@ final class ProducerStateRebuilder {
         try (ProducerStateLimiter limiter = new ProducerStateLimiter(name, budget, producers)) {
             LeaderEpochReplay.forEachBatch(segments, offset, end, (walker, file) -> {
                 if (walker.isAtDamage()) {
-                    gaps.add(ProducerStateGap.after(producers, walker.damage().range()));
+                    gaps.add(ProducerStateGap.pass(producers, walker.damage().range()));
                 } else if (walker.header().isControl()) {
                     producers.controlAppended(walker.bytes(), 0, nowMs).ifPresent(aborts::add);
                 } else {

@@ -37,7 +37,8 @@ public final class SegmentRebuild {
     private final LogView view;
     private final SegmentView old;
     private final int indexIntervalBytes;
-    private final RepairBatchPolicy policy;
+    private final boolean isCompacted;
+    private final long tombstonesGoneAtStart;
     private final List<DamagedRange> filled = new ArrayList<>();
     private final Set<Long> filledAbortMarkers = new HashSet<>();
 
@@ -57,9 +58,8 @@ public final class SegmentRebuild {
         this.old = view.segment(view.segmentOf(offset));
         this.indexIntervalBytes = contents.config().indexIntervalBytes();
         this.compaction = compaction;
-        boolean isCompacted =
-                contents.config().cleanup().compacts() || !compaction.equals(CompactionCheckpoint.NOTHING);
-        this.policy = new RepairBatchPolicy(view.epochs(), isCompacted ? Optional.of(compaction) : Optional.empty());
+        this.isCompacted = contents.config().cleanup().compacts() || !compaction.equals(CompactionCheckpoint.NOTHING);
+        this.tombstonesGoneAtStart = compaction.tombstonesGoneBelow();
     }
 
     /** Returns the offset at which the segment ends. */
@@ -77,7 +77,10 @@ public final class SegmentRebuild {
         DamagedRange range = old.damageAt(offset)
                 .orElseThrow(() -> new IOException("the damage at offset " + offset + " has changed during its repair"))
                 .range();
-        RepairBatchPolicy.Choice choice = policy.choose(range, offset, copy);
+        // The checkpoint accounts for the batches that earlier sources have contributed.
+        RepairBatchPolicy.Choice choice = new RepairBatchPolicy(
+                        view.epochs(), isCompacted ? Optional.of(compaction) : Optional.empty())
+                .choose(range, offset, copy);
         if (choice instanceof RepairBatchPolicy.Usable usable) {
             for (ByteBuffer batch : usable.batches()) {
                 BatchHeader header = BatchHeader.read(batch, 0);
@@ -93,7 +96,7 @@ public final class SegmentRebuild {
     }
 
     private void noteFilled(BatchHeader header, ByteBuffer batch, RepairBatches copy) {
-        if (policy.compaction().isPresent()) {
+        if (isCompacted) {
             compaction = RepairBatchPolicy.afterTaking(compaction, header, copy);
         }
         hasFilledTransactionalRecords |= header.isTransactional() && !header.isControl() && header.recordCount() > 0;
@@ -105,6 +108,9 @@ public final class SegmentRebuild {
     /** Copies the rest of the segment, and makes the new files durable. */
     public void finish() throws IOException {
         copyBelow(old.nextOffset());
+        if (filled.isEmpty() && lacksUnreadableBytes()) {
+            throw walker.readFailure().orElseThrow();
+        }
         writeBuffer();
         written.firstAppendAt(old.firstAppendMs());
         written.seal();
@@ -204,11 +210,12 @@ public final class SegmentRebuild {
 
     /** Returns true if no truncation and no removal of tombstones has outdated the choice of batches. */
     boolean isCurrent(long truncations, CompactionCheckpoint now) {
-        return truncations == view.truncations()
-                && now.tombstonesGoneBelow()
-                        == policy.compaction()
-                                .orElse(CompactionCheckpoint.NOTHING)
-                                .tombstonesGoneBelow();
+        return truncations == view.truncations() && now.tombstonesGoneBelow() == tombstonesGoneAtStart;
+    }
+
+    /** Returns true if damage remains that a read error may have caused. */
+    boolean lacksUnreadableBytes() {
+        return !written.damage().isEmpty() && walker.readFailure().isPresent();
     }
 
     CompactionCheckpoint compaction() {
@@ -229,8 +236,7 @@ public final class SegmentRebuild {
                     .collect(Collectors.toSet());
             Set<Long> found =
                     filledAbortMarkers.stream().filter(range::contains).collect(Collectors.toSet());
-            if (!known.equals(found)
-                    || (hasFilledTransactionalRecords && policy.compaction().isPresent())) {
+            if (!known.equals(found) || (hasFilledTransactionalRecords && isCompacted)) {
                 gaps.add(new ProducerStateGap(
                         range,
                         aborted.stream()

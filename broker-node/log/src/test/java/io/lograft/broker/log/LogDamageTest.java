@@ -209,6 +209,9 @@ final class LogDamageTest {
                 .hasMessageContaining("offsets 46 to 46")
                 .hasMessageContaining("from offset 42");
         assertThat(harness.log.checkSequence(next)).isInstanceOf(SequenceCheckResult.Refused.class);
+        assertThat(harness.log.openTransactions())
+                .as("what a leader would abort as orphans")
+                .isEmpty();
         harness.log.damage().resumeWrites();
         harness.closeCleanly(END);
         harness.open(1_000);
@@ -316,6 +319,39 @@ final class LogDamageTest {
                 .extracting(PartitionProducerStatus::openOffset)
                 .containsExactly(6L);
         assertThat(committed(harness.log)).isEqualTo(committed(peer));
+    }
+
+    @Test
+    void rangesThatATransactionMaySpanAreGivenUpInOrder() throws IOException {
+        damage(Moment.RUNNING, () -> {
+            flip(2, 66);
+            flip(4, 66);
+        });
+        assertThat(giveUp(new DamagedRange(4, 5)).earlierRange()).contains(new DamagedRange(2, 3));
+        giveUp(new DamagedRange(2, 3));
+        giveUp(new DamagedRange(4, 5));
+        assertThat(committed(harness.log))
+                .isEqualTo(committed(peer).stream()
+                        .filter(seen -> seen.offset() != 2)
+                        .toList());
+    }
+
+    @Test
+    void anUnreadableSegmentIsNotReplacedWithZeros() throws IOException {
+        damage(Moment.RUNNING, () -> store.failReads(segment(0)));
+        assertThatThrownBy(() -> harness.log.damage().beginRebuild(0).finish()).hasMessageContaining("cannot be read");
+    }
+
+    @Test
+    void aCopyThatHasLostItsListOfRangesStillReplaysThem() throws IOException {
+        damage(Moment.RUNNING, () -> flip(10, 66));
+        copy();
+        harness.closeCleanly(END);
+        store.delete("orders-0/damaged-ranges");
+        harness.open(1_000);
+        Repairs.scrub(harness.log);
+        assertThat(harness.log.damage().known().gaps()).hasSize(1);
+        assertRepairs("without the file");
     }
 
     private GiveUpPlanner.Plan giveUp(DamagedRange range) throws IOException {

@@ -46,8 +46,18 @@ public final class GiveUpPlanner {
      *
      * @param batches cover the whole range; empty if it has too few offsets for the markers that it needs
      * @param undecided the transactions that began before the range, and whose outcome is unknown. They will count as aborted
+     * @param earlierRange damage that hides which transactions are open at the range, and must be resolved first
      */
-    public record Plan(RepairBatches batches, List<PartitionProducerStatus> undecided) {}
+    public record Plan(
+            RepairBatches batches, List<PartitionProducerStatus> undecided, Optional<DamagedRange> earlierRange) {
+        Plan(RepairBatches batches, List<PartitionProducerStatus> undecided) {
+            this(batches, undecided, Optional.empty());
+        }
+
+        public static Plan notBefore(DamagedRange earlierRange) {
+            return new Plan(RepairBatches.noneBefore(Long.MAX_VALUE), List.of(), Optional.of(earlierRange));
+        }
+    }
 
     private final DamagedRange range;
     private final EpochHistory epochs;

@@ -2,7 +2,6 @@ package io.lograft.broker.log.damage;
 
 import io.lograft.broker.log.state.PartitionProducerStatus;
 import io.lograft.broker.log.state.ProducerStates;
-import java.util.List;
 
 /**
  * A damaged range that was unreadable when the log's producer states and aborted transactions were computed. These lack
@@ -15,15 +14,16 @@ import java.util.List;
  *     could not be recognized
  */
 public record ProducerStateGap(DamagedRange range, long doubtfulFrom, boolean holdsWrites) {
-    /** Creates the gap for a range that follows these producer states. */
-    public static ProducerStateGap after(ProducerStates producers, DamagedRange range) {
-        List<PartitionProducerStatus> open = producers.openTransactions();
-        return new ProducerStateGap(
-                range,
-                open.isEmpty()
-                        ? range.startOffset()
-                        : Math.min(range.startOffset(), open.getFirst().openOffset()),
-                true);
+    /**
+     * Takes producer states past a damaged range, and returns its gap. Their open transactions no longer count as open. Otherwise
+     * a leader would abort them as orphans, and that marker could end a newer transaction that began in the range.
+     */
+    public static ProducerStateGap pass(ProducerStates producers, DamagedRange range) {
+        long doubtfulFrom = producers.openTransactions().stream()
+                .mapToLong(PartitionProducerStatus::openOffset)
+                .reduce(range.startOffset(), Math::min);
+        producers.forgetOpenTransactions();
+        return new ProducerStateGap(range, doubtfulFrom, true);
     }
 
     ProducerStateGap withWritesResumed() {

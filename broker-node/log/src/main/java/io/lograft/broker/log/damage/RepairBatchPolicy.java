@@ -1,10 +1,13 @@
 package io.lograft.broker.log.damage;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.config.BatchRewriteSizeLimit;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchRewriter;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +57,8 @@ public record RepairBatchPolicy(EpochHistory epochs, Optional<CompactionCheckpoi
             if (isFiller(header)) {
                 batch = BatchRewriter.filler(
                         next, Math.min(header.lastOffset(), range.endOffset() - 1), header.leaderEpoch());
+            } else if (header.baseOffset() < range.startOffset()) {
+                batch = withoutRecordsBelow(range.startOffset(), header, batch);
             }
             BatchHeader fitted = BatchHeader.read(batch, 0);
             if (!isOfThisLog(fitted, range, next)) {
@@ -75,6 +80,34 @@ public record RepairBatchPolicy(EpochHistory epochs, Optional<CompactionCheckpoi
 
     private static boolean isFiller(BatchHeader batch) {
         return batch.recordCount() == 0 && !batch.hasProducer() && !batch.isControl();
+    }
+
+    /** Cuts a batch for a log whose files begin within it, at the log start. One that cannot be decoded stays as it is. */
+    private static ByteBuffer withoutRecordsBelow(long offset, BatchHeader header, ByteBuffer batch) {
+        int cut = (int) (offset - header.baseOffset());
+        BatchRewriter rewriter = new BatchRewriter();
+        rewriter.begin(
+                new BatchHeader(
+                        offset,
+                        header.sizeBytes(),
+                        header.leaderEpoch(),
+                        0,
+                        header.attributes(),
+                        header.lastOffsetDelta() - cut,
+                        header.baseTimestampMs(),
+                        header.maxTimestampMs(),
+                        header.producerId(),
+                        header.producerEpoch(),
+                        header.baseSequence() < 0 ? -1 : (header.baseSequence() + cut) & Integer.MAX_VALUE,
+                        header.recordCount()),
+                BatchRewriter.SAME_HORIZON);
+        RecordCursor records = RecordBatch.at(batch, 0).records(BatchRewriteSizeLimit.DECOMPRESSED_BYTES_MAX);
+        while (records.advance()) {
+            if (records.record().offset() >= offset) {
+                rewriter.keep(records.record());
+            }
+        }
+        return records.fault().isPresent() ? batch : rewriter.finish();
     }
 
     private boolean isOfThisLog(BatchHeader batch, DamagedRange range, long offset) {

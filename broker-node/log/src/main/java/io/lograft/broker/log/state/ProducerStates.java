@@ -429,6 +429,15 @@ public final class ProducerStates {
         return unstable.stabilize(highWatermark);
     }
 
+    /** Closes the open transactions without an outcome, because their markers may be unreadable. */
+    public void forgetOpenTransactions() {
+        unstable.open().forEach(producer -> {
+            producer.openOffset = NONE;
+            producer.openedMs = NONE;
+        });
+        unstable.open().clear();
+    }
+
     /** Adds the unstable transactions that other states have seen ending below the offset at which these were loaded. */
     public void addEndedBelow(ProducerStates other, long offset) {
         unstable.addEndedBelow(other.unstable, offset);

@@ -33,6 +33,17 @@ final class RepairBatchPolicyTest {
     }
 
     @Test
+    void aBatchInWhichTheFilesBeginIsCutThere() {
+        BatchBuilder builder = new BatchBuilder(1_000);
+        builder.append(1_000, new byte[5], new byte[5]);
+        builder.append(1_000, new byte[1], new byte[1]);
+        ByteBuffer both = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
+        RecordBatch.at(both, 0).assign(9, 2);
+        assertThat(choose(UNCOMPACTED, both, UNCOMPACTED))
+                .isEqualTo(new RepairBatchPolicy.Usable(List.of(batch(10, 2)), 11));
+    }
+
+    @Test
     void aValueDoesNotReturnAfterItsTombstoneWasRemovedHere() {
         CompactionCheckpoint own = new CompactionCheckpoint(50, 40);
         assertThat(choose(own, batch(10, 2), new CompactionCheckpoint(39, 0)))

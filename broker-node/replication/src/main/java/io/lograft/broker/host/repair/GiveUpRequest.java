@@ -45,6 +45,12 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
                                     ? "no damage is known"
                                     : "the damaged ranges are " + listed(damaged))));
         }
+        if (plan.get().earlierRange().isPresent()) {
+            return Optional.of(new Failure(
+                    ErrorCode.INVALID_TRANSACTION_STATE,
+                    "transactions may reach from the damage at "
+                            + plan.get().earlierRange().get() + " into this range; give up that range first"));
+        }
         List<Long> undecided = plan.get().undecided().stream()
                 .map(PartitionProducerStatus::openOffset)
                 .toList();

@@ -91,10 +91,12 @@ public final class ReplicaRepairCore {
             case WAITING -> Optional.empty();
             case VERIFYING -> nextVerification(sources);
             case SEARCHING, GIVING_UP ->
-                search.next(now.ranges()).or(() -> nextReplay(damage, nowMs)).or(() -> {
-                    endRound(damage, now, nowMs);
-                    return next(damage, logStartOffset, sources, nowMs);
-                });
+                search.next(now.ranges())
+                        .or(() -> damage.firstFilledGap().map(gap -> new RepairStep.ReplayProducers()))
+                        .or(() -> {
+                            endRound(damage, now, nowMs);
+                            return next(damage, logStartOffset, sources, nowMs);
+                        });
         };
     }
 
@@ -122,13 +124,6 @@ public final class ReplicaRepairCore {
         search = new RangeSearch(now.sources().reachable(), now.sources().down());
         // The replica's own file is the first source, because a read error may have passed.
         now.ranges().forEach(range -> inspect(range.startOffset(), 1));
-    }
-
-    private Optional<RepairStep> nextReplay(KnownDamage damage, long nowMs) {
-        return damage.firstFilledGap()
-                .map(gap -> damage.holdsWrites() && nowMs >= graceEndMs
-                        ? new RepairStep.ResumeWrites()
-                        : new RepairStep.ReplayProducers());
     }
 
     private void endRound(KnownDamage damage, Conditions now, long nowMs) {
