@@ -61,7 +61,12 @@ final class LogDamageTest {
             for (int producer = 1; producer <= 2; producer++) {
                 written.append(
                         Transactions.marker(
-                                producer, 0, TransactionMarker.Outcome.values()[(number + producer) % 2], number),
+                                producer,
+                                0,
+                                (number + producer) % 2 == 0
+                                        ? TransactionMarker.Outcome.ABORT
+                                        : TransactionMarker.Outcome.COMMIT,
+                                number),
                         epoch,
                         1_000);
             }
