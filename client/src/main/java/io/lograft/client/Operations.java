@@ -180,6 +180,15 @@ public final class Operations {
                 .toList();
     }
 
+    /** Returns the ids of the brokers that refuse new producers, because they have reached {@code max.producer.states}. */
+    public List<Integer> brokersRefusingProducers() {
+        return withoutPartitions().getProcessesList().stream()
+                .filter(one -> one.getRefusesProducers())
+                .map(one -> one.getBrokerId())
+                .sorted()
+                .toList();
+    }
+
     /** Returns the damaged replicas of the topics that you may see, from the brokers that respond in time. */
     public List<DamagedReplica> damagedReplicas() {
         return withoutPartitions().getDamagedReplicasList().stream()

@@ -285,7 +285,14 @@ public final class BrokerNode implements AutoCloseable {
                 fatal);
         balance = new BalancerWiring(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
         insight = new MonitoringWiring(
-                serviceParts, partitions, coordinators, security, member.repairs(), metrics, fatal);
+                serviceParts,
+                partitions,
+                coordinators,
+                security,
+                member.repairs(),
+                config.storage().log().producerBudget(),
+                metrics,
+                fatal);
         console = new ConsoleHandler(
                 new ConsoleAccessPolicy(
                         config.operations().hasConsole(),

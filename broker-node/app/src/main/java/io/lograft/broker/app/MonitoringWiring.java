@@ -12,6 +12,7 @@ import io.lograft.broker.app.security.SecurityWiring;
 import io.lograft.broker.app.services.CoordinatorServices;
 import io.lograft.broker.app.services.GrpcServiceFactory;
 import io.lograft.broker.app.services.ProduceAndFetchServices;
+import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BlockingTaskPool;
 import io.lograft.broker.concurrent.Clock;
@@ -77,6 +78,7 @@ final class MonitoringWiring implements AutoCloseable {
             CoordinatorServices coordinators,
             SecurityWiring security,
             RepairService repairs,
+            ProducerStateBudget producers,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
         this.parts = parts;
@@ -94,7 +96,13 @@ final class MonitoringWiring implements AutoCloseable {
         TopicPolicyGuard policies = parts.policies();
         service = new OperationsServiceApi(
                 new OperationsServiceApi.LocalSources(
-                        parts.state(), eventLog, settings, partitions.replicas(), policies, repairs::damaged),
+                        parts.state(),
+                        eventLog,
+                        settings,
+                        partitions.replicas(),
+                        policies,
+                        () -> producers.isRefusing(clock.nowMs()),
+                        repairs::damaged),
                 parts.clientCommands(),
                 security::upgradeBlockedReason,
                 peers,

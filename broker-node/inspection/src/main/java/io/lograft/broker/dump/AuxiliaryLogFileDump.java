@@ -96,6 +96,7 @@ final class AuxiliaryLogFileDump {
                             "boot-id",
                             "failed-boot-id",
                             "lost-producers",
+                            "append-times",
                             "other-disks",
                             "broker.pid" -> true;
                     default -> false;

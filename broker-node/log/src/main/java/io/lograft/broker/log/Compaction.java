@@ -59,11 +59,13 @@ public final class Compaction {
      * The outcome of a compaction.
      *
      * @param isDone false if it was given up
+     * @param isErasure true if it only erased records, so that the log is no more compacted than before
      * @param cleanedTo up to where the log is compacted now
      * @param nextHorizonMs when the first tombstone that was kept may go
      */
     public record Result(
             boolean isDone,
+            boolean isErasure,
             long cleanedTo,
             long nextHorizonMs,
             long bytesRead,
@@ -229,6 +231,7 @@ public final class Compaction {
         }
         return new Result(
                 !isAborted,
+                input.plan().isErasure(),
                 end,
                 cleaner.nextHorizonMs(),
                 bytesRead,
@@ -323,7 +326,11 @@ public final class Compaction {
         SegmentBatchScanner scanner = new SegmentBatchScanner(view.log(), 0, view.sizeBytes(), view.baseOffset());
         while (!isAborted && scanner.nextVerified()) {
             ByteBuffer bytes = scanner.bytes();
-            cleaner.clean(scanner.header(), bytes, writer);
+            if (input.plan().isErasure()) {
+                cleaner.erase(scanner.header(), bytes, input.plan().eraseBelow(), writer);
+            } else {
+                cleaner.clean(scanner.header(), bytes, writer);
+            }
             read(scanner.header().sizeBytes());
         }
         if (scanner.damage() != null) {

@@ -27,6 +27,7 @@ final class PartitionLogState {
     private final LogFlushTracker flushTracker;
     private final LogTailCache tail;
     private final DamagedRangeTracker damage;
+    private final AppendTimeTracker appendTimes;
     private LogConfig config;
     private LogView.Sealed sealed;
     private ProducerStateLimiter limiter;
@@ -46,6 +47,7 @@ final class PartitionLogState {
         this.epochs = opened.epochs();
         this.damage = new DamagedRangeTracker(files, opened.damage());
         this.tail = new LogTailCache(config.tail());
+        this.appendTimes = new AppendTimeTracker(files);
         this.flushTracker =
                 new LogFlushTracker(files, new PartitionJournalLink(files, id), active(), opened.writtenEpochs());
         this.limiter = new ProducerStateLimiter(files.directory(), config.producerBudget(), opened.producers());
@@ -73,6 +75,10 @@ final class PartitionLogState {
 
     LogTailCache tail() {
         return tail;
+    }
+
+    AppendTimeTracker appendTimes() {
+        return appendTimes;
     }
 
     EpochHistory epochs() {
@@ -137,10 +143,14 @@ final class PartitionLogState {
     void recordBatch(BatchHeader header, ByteBuffer batches, int position, long nowMs) {
         active().recordBatch(header, config.indexIntervalBytes());
         epochs = epochs.appended(header.leaderEpoch(), header.baseOffset());
+        long appendedMs = appendTimes.producerTimeOf(header, nowMs);
         if (header.isControl()) {
-            producers().controlAppended(batches, position, nowMs).ifPresent(active()::aborted);
+            producers().controlAppended(batches, position, appendedMs).ifPresent(active()::aborted);
         } else {
-            producers().appended(header, nowMs);
+            producers().appended(header, appendedMs);
+        }
+        if (appendTimes.source().hasExpiredProducerOf(header)) {
+            limiter.expireNow(header.producerId());
         }
         limiter.added(nowMs);
     }
@@ -158,7 +168,10 @@ final class PartitionLogState {
     void startWithin(Segment first, EpochHistory firstEpoch, BatchHeader batch, long nowMs) throws IOException {
         segments.set(0, first).close();
         epochs = firstEpoch;
-        producers().appended(batch, nowMs);
+        producers().appended(batch, appendTimes.producerTimeOf(batch, nowMs));
+        if (appendTimes.source().hasExpiredProducerOf(batch)) {
+            limiter.expireNow(batch.producerId());
+        }
         publish();
     }
 

@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.budget.ProducerStateBudget;
 import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.state.AbortedTransaction;
+import io.lograft.broker.log.state.AppendTimes;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
  */
 final class ProducerStateRebuilder {
     private final List<Segment> segments;
+    private final AppendTimes appendTimes;
     private final long nowMs;
     private final String name;
     private final ProducerStateBudget budget;
@@ -22,8 +24,10 @@ final class ProducerStateRebuilder {
     private final List<ProducerStateGap> gaps = new ArrayList<>();
     private long offset;
 
-    private ProducerStateRebuilder(String name, List<Segment> segments, ProducerStateBudget budget, long nowMs) {
-        this.name = name;
+    private ProducerStateRebuilder(PartitionFiles files, List<Segment> segments, ProducerStateBudget budget, long nowMs)
+            throws IOException {
+        this.name = files.directory();
+        this.appendTimes = AppendTimeTracker.read(files);
         this.segments = segments;
         this.budget = budget;
         this.nowMs = nowMs;
@@ -42,7 +46,7 @@ final class ProducerStateRebuilder {
     static ProducerStateRebuilder before(
             PartitionFiles files, List<Segment> segments, ProducerStateBudget budget, long offset, long nowMs)
             throws IOException {
-        ProducerStateRebuilder replay = new ProducerStateRebuilder(files.directory(), segments, budget, nowMs);
+        ProducerStateRebuilder replay = new ProducerStateRebuilder(files, segments, budget, nowMs);
         ProducerSnapshotFiles snapshots = ProducerSnapshotFiles.list(files);
         long first = segments.getFirst().baseOffset();
         for (long at : snapshots.newestFirst(first, offset)) {
@@ -90,9 +94,11 @@ final class ProducerStateRebuilder {
                 if (walker.isAtDamage()) {
                     gaps.add(ProducerStateGap.pass(producers, walker.damage().range()));
                 } else if (walker.header().isControl()) {
-                    producers.controlAppended(walker.bytes(), 0, nowMs).ifPresent(aborts::add);
+                    producers
+                            .controlAppended(walker.bytes(), 0, appendTimes.timeOf(walker.header(), nowMs))
+                            .ifPresent(aborts::add);
                 } else {
-                    producers.appended(walker.header(), nowMs);
+                    producers.appended(walker.header(), appendTimes.timeOf(walker.header(), nowMs));
                 }
                 limiter.added(nowMs);
             });

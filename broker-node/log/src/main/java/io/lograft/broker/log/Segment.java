@@ -118,6 +118,11 @@ final class Segment {
         firstAppendMs = ms;
     }
 
+    /** Caps the first append time, for a segment whose records the partition had before they were copied here. */
+    void notBegunAfter(long ms) {
+        firstAppendMs = Math.min(firstAppendMs, ms);
+    }
+
     /** Returns the properties that the retention policy needs. */
     SegmentRetentionInfo retained() {
         return new SegmentRetentionInfo(baseOffset, nextOffset, sizeBytes, maxTimestampMs(), lastAppendMs);

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * The state of a partition's idempotent producers, like Kafka's ProducerStateManager: each producer's epoch and last
- * five batches, so that a retry is recognized (invariant R7). The state is derived from the log, except for the local
+ * five batches, so that a retry is recognized (invariant R7). The state is derived from the log, except for the
  * append times, which are used only for expiry. Does no I/O. Owned by: partition loop.
  *
  * <p>An unknown producer's batch is accepted if it starts at sequence 0, or is the producer's oldest unacknowledged
@@ -276,8 +276,7 @@ public final class ProducerStates {
     }
 
     private void queueIfNew(CachedProducerState producer) {
-        if (!producer.isQueued) {
-            producer.isQueued = true;
+        if (producer.queue == null) {
             queue(producer);
         }
     }
@@ -370,6 +369,22 @@ public final class ProducerStates {
 
     private void dropOldest(ProducerExpiryQueue queue, int parts) {
         expire(queue, Long.MAX_VALUE, queue.size() - Math.ceilDiv(queue.size(), parts));
+    }
+
+    /** Forgets a producer, unless it has an open transaction. */
+    public void expireNow(long producerId) {
+        CachedProducerState producer = producers.get(producerId);
+        if (producer != null && !producer.isOpen()) {
+            producers.remove(producerId);
+            producer.queue.remove(producer);
+        }
+    }
+
+    /** Returns the time of the last append, by id, of each producer that may have a batch or marker from an offset on. */
+    public Map<Long, Long> appendTimesFrom(long offset) {
+        return producers.values().stream()
+                .filter(producer -> producer.isTransactional() || producer.lastOffset() >= offset)
+                .collect(Collectors.toMap(producer -> producer.id, producer -> producer.appendedMs));
     }
 
     /** How many producers have a lasting name. */

@@ -54,6 +54,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -69,6 +70,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
             EffectiveSettingResolver settings,
             LocalReplicaDescriber replicas,
             TopicPolicyGuard policies,
+            BooleanSupplier refusesProducers,
             Supplier<List<RepairService.Damage>> damage) {}
 
     private static final int DAMAGED_REPLICAS_MAX = 100;
@@ -148,6 +150,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 .setVersion(BrokerProcessInfo.version())
                 .setJavaVersion(System.getProperty("java.version"))
                 .setStartedMs(startedMs)
+                .setRefusesProducers(local.refusesProducers().getAsBoolean())
                 .setCoreCount(Runtime.getRuntime().availableProcessors())
                 .setHeapUsedBytes(BrokerProcessInfo.heapUsedBytes())
                 .setHeapMaxBytes(Runtime.getRuntime().maxMemory())

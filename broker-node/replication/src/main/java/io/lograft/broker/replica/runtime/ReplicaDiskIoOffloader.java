@@ -33,6 +33,7 @@ record ReplicaDiskIoOffloader(PartitionLog log, ReplicaTaskExecutor loop)
             case ReplicaEffect.AdvanceLogStart start -> log.blocksToStartAt(start.offset());
             case ReplicaEffect.TruncateTo truncate -> true;
             case ReplicaEffect.StartOverAt start -> true;
+            case ReplicaEffect.InheritLogState inherit -> false;
             case ReplicaEffect.RecordFlushMode mode -> true;
         };
     }

@@ -57,6 +57,7 @@ public final class ReplicaFileMaintenance {
         long wallMs = context.loop().clock().wallMs();
         retention.tick(replica, log);
         if (retention.isClockSound()) {
+            log.updateAppendTimes(wallMs);
             log.expireProducers(wallMs);
         }
         if (!log.damage().known().isEmpty()) {

@@ -4,6 +4,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogReadResult;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.state.SourceLogState;
 import io.lograft.broker.metrics.ReplicaTrafficMeter;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
@@ -243,7 +244,12 @@ public final class ReplicaRuntime {
         logEffects.forgetStall();
         logEffects.recordSaver().configure(spec.configuration());
         log.reconfigure(spec.log());
-        retention.reconfigure(spec.log().cleanup(), spec.remote());
+        if (spec.configuration().isLeader()
+                && !remote.awaits(spec.configuration().leaderEpoch())) {
+            log.inherit(SourceLogState.UNKNOWN);
+        }
+        retention.reconfigure(
+                spec.log().cleanup(), spec.remote(), spec.configuration().leaderEpoch());
         if (!spec.produce().equals(produceCheck.rules())) {
             produceCheck = new ProducedBatchValidator(spec.produce());
         }
