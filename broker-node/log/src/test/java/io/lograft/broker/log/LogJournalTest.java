@@ -277,7 +277,7 @@ final class LogJournalTest {
     void aJournalIsKeptForALogThatIsSetAside() throws IOException {
         write(logs, "second");
         recover(0);
-        directory.setAside(name(1), LogHarness.ID);
+        directory.setAside(name(1), LogHarness.ID, DamagedLogQuarantine.Reason.DAMAGED);
         for (int i = 2; i < LOGS; i++) {
             directory.deletePartition(name(i), LogHarness.ID);
         }

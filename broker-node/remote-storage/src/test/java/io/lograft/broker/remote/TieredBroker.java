@@ -582,6 +582,12 @@ public final class TieredBroker implements Clock {
 
     // ---- the bucket
 
+    CompletableFuture<RepairBatches> readForRepair(long offset) {
+        CompletableFuture<RepairBatches> read = reads.repairs().read(pointer(), offset);
+        settle();
+        return read;
+    }
+
     public long gets() {
         return store.calls.stream().filter(call -> call.startsWith("get ")).count();
     }

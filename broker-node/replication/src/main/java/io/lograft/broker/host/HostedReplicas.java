@@ -11,6 +11,7 @@ import io.lograft.broker.host.life.ReplicaLifecycleEvent;
 import io.lograft.broker.host.life.ReplicaLifecycleEvent.BlockedReason;
 import io.lograft.broker.host.life.ReplicaLocation;
 import io.lograft.broker.host.life.ReplicaRenamePlanner;
+import io.lograft.broker.host.repair.SetAsideLogReview;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFault;
@@ -135,7 +136,7 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         }
         hosts.usable()
                 .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
-        hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(id -> !known.containsKey(id)));
+        repairs.reviewSetAsideLogs();
     }
 
     @Override
@@ -150,12 +151,10 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
     public void remove(PartitionId partition, TopicPartition name) {
         if (!isStopping) {
             on(renames.removed(partition).orElse(name), new ReplicaLifecycleEvent.Unwanted(partition));
-            dropDamaged(partition);
+            if (controller.image().hostedPartition(partition).isEmpty()) {
+                hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
+            }
         }
-    }
-
-    private void dropDamaged(PartitionId partition) {
-        hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
     }
 
     /** Repairs damaged ranges of running replicas. Any thread. */
@@ -167,6 +166,9 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
 
         /** Takes the regular report of a replica that has known damage. */
         default void stillDamaged(DirectoryId directory, PartitionId id) {}
+
+        /** Has the logs that are set aside deleted once no replica needs them. Called on the metadata loop. */
+        default void reviewSetAsideLogs() {}
     }
 
     /** Sets the handler for damaged ranges. Must be called before the first replica runs. */
@@ -250,9 +252,6 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                 .filter(spec -> spec.configuration().lastUncleanEpoch() >= 0)
                 .ifPresent(spec -> hosts.usable()
                         .forEach(host -> host.replicas().setAsideLogs().keepAfterUncleanElection(spec)));
-        if (hosted.life().isInSync()) {
-            dropDamaged(hosted.life().location().orElseThrow().id());
-        }
         if (hosted.life().isOver()) {
             lifecycles.remove(name);
         }
@@ -323,7 +322,12 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
                         nothing -> runSteps(renames.renamed(name, rename)),
                         failed -> renameFailed(name, rename, failed));
             case ReplicaLifecycleEffect.Delete delete ->
-                awaitFreeName(host.delete(name, location.id().topic()), name, location);
+                awaitFreeName(
+                        SetAsideLogReview.appliesToRemoved(controller.image(), location.id())
+                                ? host.deleteAfterReview(name, location.id())
+                                : host.delete(name, location.id().topic()),
+                        name,
+                        location);
             case ReplicaLifecycleEffect.SetAside aside ->
                 awaitFreeName(host.setAside(name, location.id()), name, location);
             case ReplicaLifecycleEffect.DropCopy drop -> host.dropCopy(location.id(), name);
@@ -336,7 +340,10 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
         FileIoTask.then(
                 removal,
                 loop,
-                nothing -> on(name, new ReplicaLifecycleEvent.Deleted(location.directory())),
+                nothing -> {
+                    on(name, new ReplicaLifecycleEvent.Deleted(location.directory()));
+                    repairs.reviewSetAsideLogs();
+                },
                 failed -> deleteFailed(name, location, failed));
     }
 

@@ -7,9 +7,11 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.repair.GiveUpRequest;
 import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.damage.DamagedRange;
+import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.VerifyReplicaRequest;
@@ -40,6 +42,16 @@ public final class RepairService implements HostedReplicas.Repairs {
     /** A range that is damaged in this broker's replica. It is unavailable if no other copy of it has been found. */
     public record Damage(PartitionId id, DamagedRange range, boolean isUnavailable) {}
 
+    /** Reads a partition's batches from remote storage. */
+    public interface Bucket {
+        /** Returns what the committed objects have at this offset. The future fails if the store cannot tell. */
+        CompletableFuture<RepairBatches> read(MetadataRecord.RemoteLogRecord pointer, long offset);
+    }
+
+    private final LogDirectoryControllerLink controller;
+    private final RepairSourceClient sources;
+    private final KeptCopyHandler keptCopies;
+    private final SetAsideLogCleaner cleaner;
     private final LogDirectoryRegistry hosts;
     private final Map<DirectoryId, LogDirectoryRepairer> repairers = new LinkedHashMap<>();
     private final Map<DirectoryId, VerifyReplicaHandler> verifiers = new HashMap<>();
@@ -47,7 +59,10 @@ public final class RepairService implements HostedReplicas.Repairs {
 
     public RepairService(Context broker, ThreadSource threads, ScrubConfig config) {
         hosts = broker.hosts();
-        RepairSourceClient sources = new RepairSourceClient(broker.controller(), broker.peers());
+        controller = broker.controller();
+        sources = new RepairSourceClient(broker, this::verify);
+        keptCopies = new KeptCopyHandler(controller, hosts, threads);
+        cleaner = new SetAsideLogCleaner(controller, broker.loop(), hosts, keptCopies, sources::damageOf);
         for (LogDirectoryRegistry.Host host : hosts.all()) {
             Executor scrubThread = threads.workers("scrub", 1);
             LogDirectoryRepairer repairer =
@@ -60,11 +75,17 @@ public final class RepairService implements HostedReplicas.Repairs {
         }
     }
 
+    /** Makes remote storage a source of repairs. */
+    public void readBucketBy(Bucket reader) {
+        sources.readBucketBy(reader);
+    }
+
     public void start() {
         scrubs.forEach(LogDirectoryScrubber::start);
     }
 
     public void stop() {
+        cleaner.stop();
         repairers.values().forEach(LogDirectoryRepairer::stop);
     }
 
@@ -80,6 +101,11 @@ public final class RepairService implements HostedReplicas.Repairs {
     @Override
     public boolean readFailed(DirectoryId directory, PartitionId id, IOException failure) {
         return repairers.get(directory).readFailed(id, failure);
+    }
+
+    @Override
+    public void reviewSetAsideLogs() {
+        cleaner.wake();
     }
 
     @Override
@@ -106,7 +132,17 @@ public final class RepairService implements HostedReplicas.Repairs {
     /** Serves a peer's request, even if scrubbing is disabled on this broker. */
     public CompletableFuture<VerifyReplicaResponse> verify(VerifyReplicaRequest request) {
         PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
-        return withReplica(id, (directory, replica) -> verifiers.get(directory).verify(replica, request))
+        if (request.getListsKeptCopies()) {
+            return keptCopies.list(id);
+        }
+        if (request.hasKeptCopy()) {
+            return keptCopies.read(id, request.getKeptCopy(), request.getOffset());
+        }
+        return withReplica(
+                        id,
+                        (directory, replica) -> request.getListsDamage()
+                                ? VerifyReplicaHandler.listDamage(replica, controller.image())
+                                : verifiers.get(directory).verify(replica, request))
                 .orElseThrow(
                         () -> GrpcErrors.exception(ErrorCode.UNKNOWN_PARTITION, "no replica of " + id + " runs here"));
     }

@@ -1,73 +1,108 @@
 package io.lograft.broker.host;
 
-import io.lograft.broker.cluster.LogDirectoryControllerLink;
 import io.lograft.broker.host.repair.RepairSource;
 import io.lograft.broker.host.repair.RepairSources;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
-import io.lograft.broker.transport.PeerCalls;
-import io.lograft.metadata.command.Feature;
-import io.lograft.metadata.image.BrokerImage;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.KeptLogCopy;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.VerifyReplicaRequest;
 import io.lograft.proto.v1.VerifyReplicaResponse;
 import io.lograft.wire.WireBytes;
+import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /** Lists the other copies of a partition, and reads batches from them for a repair. Thread-safe. */
 final class RepairSourceClient {
     private static final long RESPONSE_TIMEOUT_MS = 10_000;
 
-    private final LogDirectoryControllerLink controller;
-    private final PeerCalls peers;
+    /** The offset of a request for a list. Version 0.5.0 then verifies nothing, and so answers with an empty list. */
+    private static final long NO_OFFSET = Long.MAX_VALUE;
 
-    RepairSourceClient(LogDirectoryControllerLink controller, PeerCalls peers) {
-        this.controller = controller;
-        this.peers = peers;
+    private final RepairService.Context broker;
+    private final Function<VerifyReplicaRequest, CompletableFuture<VerifyReplicaResponse>> local;
+    private volatile RepairService.Bucket bucket =
+            (pointer, offset) -> CompletableFuture.failedFuture(new IOException("remote storage has not started yet"));
+
+    /** {@code local} serves the requests to this broker itself. */
+    RepairSourceClient(
+            RepairService.Context broker,
+            Function<VerifyReplicaRequest, CompletableFuture<VerifyReplicaResponse>> local) {
+        this.broker = broker;
+        this.local = local;
+    }
+
+    void readBucketBy(RepairService.Bucket reader) {
+        bucket = reader;
     }
 
     /** Returns a replica's sources according to the newest metadata, or empty if its partition is deleted. */
     Optional<RepairSources> sourcesOf(ReplicaRuntime replica) {
-        ClusterImage image = controller.image();
-        return image.hostedPartition(replica.id()).map(partition -> {
-            Map<Boolean, List<BrokerId>> byLiveness = partition.replicaIds().stream()
-                    .filter(peer -> !peer.equals(replica.broker()))
-                    .collect(Collectors.partitioningBy(peer ->
-                            image.broker(peer).filter(BrokerImage::isLive).isPresent()));
-            List<BrokerId> inSync = byLiveness.get(true).stream()
-                    .filter(partition.isr()::contains)
-                    .toList();
-            int minimum = image.hostedTopic(replica.id().topic()).orElseThrow().effectiveMinIsr(partition);
-            return new RepairSources(
-                    replicasOn(byLiveness.get(true)),
-                    replicasOn(byLiveness.get(false)),
-                    inSync.size() >= minimum ? inSync : List.of(),
-                    image.supports(Feature.DAMAGED_RANGES));
-        });
+        return RepairSources.of(broker.controller().image(), replica.broker(), replica.id());
     }
 
-    private static List<RepairSource> replicasOn(List<BrokerId> brokers) {
-        return brokers.stream().<RepairSource>map(RepairSource.Replica::new).toList();
+    /** Asks a broker for its kept copies of a partition. */
+    CompletableFuture<List<RepairSource.KeptCopy>> keptCopies(BrokerId peer, PartitionId id) {
+        return call(peer, request(id, NO_OFFSET).setListsKeptCopies(true))
+                .thenApply(response -> response.getKeptCopiesList().stream()
+                        .map(copy -> new RepairSource.KeptCopy(peer, copy.getDirectoryId(), copy.getFolder()))
+                        .toList());
+    }
+
+    /** Asks a broker for the damaged ranges of its replica. The future fails unless that runs and is in sync. */
+    CompletableFuture<List<DamagedRange>> damageOf(BrokerId peer, PartitionId id) {
+        return call(peer, request(id, NO_OFFSET).setListsDamage(true))
+                .thenApply(response -> response.getDamagedRangesList().stream()
+                        .map(range -> new DamagedRange(range.getStartOffset(), range.getEndOffset()))
+                        .toList());
     }
 
     /** Reads what a source has at this offset. The future fails if the source cannot tell. */
     CompletableFuture<RepairBatches> read(ReplicaRuntime replica, RepairSource source, long offset) {
         return switch (source) {
             case RepairSource.Replica(BrokerId peer) ->
-                call(peer, request(replica, offset).setWithBatches(true).setSkipsDamage(true))
+                call(peer, request(replica.id(), offset).setWithBatches(true).setSkipsDamage(true))
                         .thenApply(response -> batchesOf(response, offset));
+            case RepairSource.KeptCopy(BrokerId peer, String directoryId, String folder) ->
+                call(
+                                peer,
+                                request(replica.id(), offset)
+                                        .setKeptCopy(KeptLogCopy.newBuilder()
+                                                .setDirectoryId(directoryId)
+                                                .setFolder(folder)))
+                        .thenApply(response -> batchesOf(response, offset));
+            case RepairSource.KeptCopies unlisted ->
+                throw new IllegalStateException(unlisted + " is read before it is listed");
+            case RepairSource.Bucket() -> readBucket(replica.id(), offset);
             case RepairSource.GivenUp(DamagedRange range, RepairBatches batches) ->
                 CompletableFuture.completedFuture(
                         offset < range.endOffset() ? batches : RepairBatches.noneBefore(Long.MAX_VALUE));
         };
+    }
+
+    /** Reads with a deadline, because the directory's other repairs wait meanwhile. */
+    private CompletableFuture<RepairBatches> readBucket(PartitionId id, long offset) {
+        CompletableFuture<RepairBatches> response = bucket.read(
+                        broker.controller().image().remote().log(id), offset)
+                .copy();
+        // The timer must not keep the batches in memory.
+        AtomicReference<CompletableFuture<RepairBatches>> pending = new AtomicReference<>(response);
+        broker.loop()
+                .execute(() -> broker.loop()
+                        .schedule(
+                                RESPONSE_TIMEOUT_MS,
+                                () -> Optional.ofNullable(pending.get())
+                                        .ifPresent(late -> late.completeExceptionally(new IOException(
+                                                "no response within " + RESPONSE_TIMEOUT_MS + " ms")))));
+        return response.whenComplete((batches, failure) -> pending.set(null));
     }
 
     private static RepairBatches batchesOf(VerifyReplicaResponse response, long offset) {
@@ -83,7 +118,7 @@ final class RepairSourceClient {
 
     /** Has a peer verify some batches. The future fails if any is damaged. */
     CompletableFuture<VerifyReplicaResponse> verify(ReplicaRuntime replica, BrokerId peer, long offset) {
-        return call(peer, request(replica, offset));
+        return call(peer, request(replica.id(), offset));
     }
 
     /** Tells the live replicas that this one has batches for an offset again. One that misses this asks after its backoff. */
@@ -91,19 +126,23 @@ final class RepairSourceClient {
         for (RepairSource source :
                 sourcesOf(replica).map(RepairSources::reachable).orElse(List.of())) {
             if (source instanceof RepairSource.Replica(BrokerId peer)) {
-                call(peer, request(replica, offset).setHasNewBatches(true));
+                call(peer, request(replica.id(), offset).setHasNewBatches(true));
             }
         }
     }
 
-    private static VerifyReplicaRequest.Builder request(ReplicaRuntime replica, long offset) {
+    private static VerifyReplicaRequest.Builder request(PartitionId id, long offset) {
         return VerifyReplicaRequest.newBuilder()
-                .setTopicId(WireBytes.topicId(replica.id().topic()))
-                .setPartition(replica.id().partition())
+                .setTopicId(WireBytes.topicId(id.topic()))
+                .setPartition(id.partition())
                 .setOffset(offset);
     }
 
     private CompletableFuture<VerifyReplicaResponse> call(BrokerId peer, VerifyReplicaRequest.Builder request) {
-        return peers.call(peer, ReplicationServiceGrpc.getVerifyReplicaMethod(), request.build(), RESPONSE_TIMEOUT_MS);
+        if (peer.equals(broker.controller().registration().id())) {
+            return CompletableFuture.completedFuture(request.build()).thenCompose(local);
+        }
+        return broker.peers()
+                .call(peer, ReplicationServiceGrpc.getVerifyReplicaMethod(), request.build(), RESPONSE_TIMEOUT_MS);
     }
 }

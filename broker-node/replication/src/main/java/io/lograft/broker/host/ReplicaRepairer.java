@@ -138,6 +138,15 @@ final class ReplicaRepairer {
                         context.sources().read(replica, source, offset),
                         copy -> fill(offset, source, copy),
                         () -> core.unanswered(source));
+            case RepairStep.ListKeptCopies(RepairSource.KeptCopies source) ->
+                ask(
+                        source,
+                        context.sources().keptCopies(source.broker(), replica.id()),
+                        copies -> {
+                            core.listed(source, copies);
+                            stepEnded.run();
+                        },
+                        () -> core.unanswered(source));
             case RepairStep.ReplaceSegment() -> writeRebuild(this::finishRebuild);
             case RepairStep.ReplayProducers() ->
                 change((log, highWatermark) -> log.replayProducers(highWatermark, wallMs()));

@@ -3,9 +3,11 @@ package io.lograft.broker.host;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.ReplicaRuntime;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.VerifyReplicaRequest;
 import io.lograft.proto.v1.VerifyReplicaResponse;
@@ -22,6 +24,7 @@ import java.util.concurrent.Semaphore;
 final class VerifyReplicaHandler {
     static final int STEP_BYTES = 1 << 20;
     private static final int WAITING_MAX = 16;
+    private static final int LISTED_RANGES_MAX = 1_000;
 
     private final Executor thread;
     private final LogDirectoryRepairer repairer;
@@ -84,5 +87,27 @@ final class VerifyReplicaHandler {
         } catch (IOException failed) {
             throw GrpcErrors.exception(ErrorCode.STORAGE_ERROR, DiskFault.describe(failed));
         }
+    }
+
+    /**
+     * Lists the damaged ranges of an in-sync replica. One that is still being copied refuses, because it may yet get placeholders.
+     * The ranges are read after the metadata, and a log publishes a placeholder before it is acknowledged, so none is missed.
+     */
+    static CompletableFuture<VerifyReplicaResponse> listDamage(ReplicaRuntime replica, ClusterImage image) {
+        if (image.hostedPartition(replica.id())
+                .filter(partition -> partition.isr().contains(replica.broker()))
+                .isEmpty()) {
+            throw GrpcErrors.exception(ErrorCode.UNAVAILABLE, replica.name() + " is not in sync here");
+        }
+        VerifyReplicaResponse.Builder response = VerifyReplicaResponse.newBuilder();
+        for (DamagedRange range : replica.log().damage().ranges()) {
+            if (response.getDamagedRangesCount() < LISTED_RANGES_MAX) {
+                response.addDamagedRangesBuilder().setStartOffset(range.startOffset());
+            }
+            // At the limit, the last range covers all later ones.
+            response.getDamagedRangesBuilder(response.getDamagedRangesCount() - 1)
+                    .setEndOffset(range.endOffset());
+        }
+        return CompletableFuture.completedFuture(response.build());
     }
 }

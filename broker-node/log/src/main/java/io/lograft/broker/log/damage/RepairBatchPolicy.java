@@ -73,7 +73,8 @@ public record RepairBatchPolicy(EpochHistory epochs, Optional<CompactionCheckpoi
         return usable.isEmpty() ? new Missing(Math.max(copy.nextOffset(), offset + 1)) : new Usable(usable, next);
     }
 
-    private static boolean isFiller(BatchHeader batch) {
+    /** Returns true for a batch that only stands for offsets without records. */
+    public static boolean isFiller(BatchHeader batch) {
         return batch.recordCount() == 0 && !batch.hasProducer() && !batch.isControl();
     }
 

@@ -1,8 +1,10 @@
 package io.lograft.broker.log.damage;
 
 import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.record.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What another copy of a partition has at an offset that is damaged here.
@@ -20,5 +22,19 @@ public record RepairBatches(ByteBuffer batches, long nextOffset, Optional<Compac
 
     public boolean isEmpty() {
         return !batches.hasRemaining();
+    }
+
+    /** Returns the leading batches that pass a test. If the first one fails, the copy lacks its offsets. They must be verified. */
+    public RepairBatches takeWhile(Predicate<BatchHeader> test) {
+        for (int at = batches.position(); at < batches.limit(); ) {
+            BatchHeader batch = BatchHeader.read(batches, at);
+            if (!test.test(batch)) {
+                return at == batches.position()
+                        ? noneBefore(batch.nextOffset())
+                        : new RepairBatches(batches.duplicate().limit(at), batch.baseOffset(), compaction);
+            }
+            at += batch.sizeBytes();
+        }
+        return this;
     }
 }

@@ -47,7 +47,10 @@ final class RangeSearch {
                         .filter(each -> usefulFrom.get(each) <= offset)
                         .findFirst();
                 if (source.isPresent()) {
-                    return Optional.of(new RepairStep.Fill(offset, source.get()));
+                    return Optional.of(
+                            source.get() instanceof RepairSource.KeptCopies kept
+                                    ? new RepairStep.ListKeptCopies(kept)
+                                    : new RepairStep.Fill(offset, source.get()));
                 }
                 long end = usefulFrom.values().stream().reduce(range.endOffset(), Math::min);
                 unfilled.add(new DamagedRange(offset, end));
@@ -72,6 +75,11 @@ final class RangeSearch {
                 hasUnusableCopy = true;
             }
         }
+    }
+
+    void listed(RepairSource.KeptCopies source, List<RepairSource.KeptCopy> copies) {
+        usefulFrom.remove(source);
+        copies.forEach(copy -> usefulFrom.put(copy, 0L));
     }
 
     void unanswered(RepairSource source) {

@@ -35,4 +35,7 @@ public sealed interface RepairStep {
 
     /** Report the replica as lost, so that it is copied again. */
     record Refill() implements RepairStep {}
+
+    /** Asks a broker for its kept copies, each of which then is a source of its own. */
+    record ListKeptCopies(RepairSource.KeptCopies source) implements RepairStep {}
 }

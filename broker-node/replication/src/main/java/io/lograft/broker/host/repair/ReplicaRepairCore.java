@@ -223,6 +223,11 @@ public final class ReplicaRepairCore {
         search.answered(source, choice, segmentEnd);
     }
 
+    /** Reports the result of a {@link RepairStep.ListKeptCopies}. */
+    public void listed(RepairSource.KeptCopies source, List<RepairSource.KeptCopy> copies) {
+        search.listed(source, copies);
+    }
+
     public void unanswered(RepairSource source) {
         search.unanswered(source);
     }
