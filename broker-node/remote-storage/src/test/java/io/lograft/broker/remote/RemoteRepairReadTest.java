@@ -2,6 +2,14 @@ package io.lograft.broker.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.damage.RepairBatches;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 /** What remote storage answers to the repair of a local log. */
 final class RemoteRepairReadTest {
     private final TieredBroker broker = new TieredBroker(UploadTest.TIERED);

@@ -19,6 +19,7 @@ import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TopicTieredStorageConfig;
+import io.lograft.broker.log.damage.RepairBatches;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.remote.format.RemoteManifest;

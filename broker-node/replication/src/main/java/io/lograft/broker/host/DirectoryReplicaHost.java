@@ -116,6 +116,9 @@ public final class DirectoryReplicaHost {
     /** Changed by the storage thread. */
     private final Map<PartitionId, ReplicaRuntime> running = new ConcurrentHashMap<>();
 
+    /** The refills that lacked room when the free space was last measured. Changed by the storage thread. */
+    private volatile Set<PartitionId> stalledRefills = Set.of();
+
     // Owned by the storage thread.
     private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
     private final List<Runnable> awaitingRoom = new ArrayList<>();
@@ -347,7 +350,18 @@ public final class DirectoryReplicaHost {
         if (!dependencies.diskBudget().isFull()) {
             awaitingRoom.forEach(Runnable::run);
             awaitingRoom.clear();
+            stalledRefills = Set.of();
+        } else {
+            stalledRefills = setAsideLogs.folders().values().stream()
+                    .filter(id ->
+                            replica(id).filter(ReplicaRuntime::isCopyingStalled).isPresent())
+                    .collect(Collectors.toSet());
         }
+    }
+
+    /** Returns true if a replica needs the space of its set-aside log to catch up with the leader. */
+    boolean isRefillStalled(PartitionId id) {
+        return stalledRefills.contains(id);
     }
 
     /** Executes {@link ReplicaLifecycleEffect.SetAside}. */

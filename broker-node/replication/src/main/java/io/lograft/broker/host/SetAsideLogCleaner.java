@@ -8,7 +8,6 @@ import io.lograft.broker.host.repair.SetAsideLogReview.Finding;
 import io.lograft.broker.host.repair.SetAsideLogReview.Refill;
 import io.lograft.broker.log.DamagedLogQuarantine;
 import io.lograft.broker.log.damage.DamagedRange;
-import io.lograft.broker.replica.runtime.ReplicaRuntime;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FutureErrors;
@@ -113,12 +112,7 @@ final class SetAsideLogCleaner {
     }
 
     private static Refill refillOf(SetAsideLog log) {
-        boolean needsRoom = log.host().diskBudget().isFull()
-                && log.host()
-                        .replicas()
-                        .replica(log.id())
-                        .filter(ReplicaRuntime::isCopyingStalled)
-                        .isPresent();
+        boolean needsRoom = log.host().replicas().isRefillStalled(log.id());
         return needsRoom || DamagedLogQuarantine.Reason.of(log.folder()) == DamagedLogQuarantine.Reason.REMOVED
                 ? Refill.NOT_AWAITED
                 : Refill.AWAITED;

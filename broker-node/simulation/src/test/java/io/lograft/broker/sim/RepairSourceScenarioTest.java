@@ -3,9 +3,27 @@ package io.lograft.broker.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.io.AtomicFileIo;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.PartitionTarget;
+import io.lograft.metadata.setting.RemoteStorageSettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The same batch is damaged in all replicas of a simulated cluster, and its only intact copy is somewhere else. */
 @Tag("simulation")

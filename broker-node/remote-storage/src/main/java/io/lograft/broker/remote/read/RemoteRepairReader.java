@@ -1,5 +1,21 @@
 package io.lograft.broker.remote.read;
 
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.damage.RepairBatchPolicy;
+import io.lograft.broker.log.damage.RepairBatches;
+import io.lograft.broker.log.state.RemoteOffsetRange;
+import io.lograft.broker.remote.format.RemoteManifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.RemoteObjectDownloader;
+import io.lograft.broker.remote.format.RemoteObjectIndex;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.record.BatchHeader;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
 /**
  * Reads batches from remote storage to fill a damaged range of a local log. It needs only the committed metadata, so it works
  * on followers, for the backup of a compacted log, and for objects that a restore has left under other keys. Thread-safe.
