@@ -339,7 +339,7 @@ final class LogFlushTracker {
             }
         }
         if (!files.store().exists(path)
-                || ProducerSnapshotCodec.decode(AtomicFileIo.read(files.store(), path))
+                || ProducerSnapshotCodec.decode(AtomicFileIo.readOrEmpty(files.store(), path))
                         .isEmpty()) {
             return false;
         }

@@ -282,7 +282,9 @@ record PartitionFiles(FileStore store, String directory) {
             return Optional.of(AbortIndex.EMPTY);
         }
         String path = path(baseOffset, ABORTS_SUFFIX);
-        return store.exists(path) ? AbortIndex.decode(AtomicFileIo.read(store, path), expected) : Optional.empty();
+        return store.exists(path)
+                ? AbortIndex.decode(AtomicFileIo.readOrEmpty(store, path), expected)
+                : Optional.empty();
     }
 
     /** Needs no fsync: {@link ProducerStateRecovery} notices a file that is lost or torn, and makes it again. */
@@ -318,7 +320,7 @@ record PartitionFiles(FileStore store, String directory) {
     Optional<CompactionCheckpoint> readCompaction() throws IOException {
         String path = directory + "/" + COMPACTION;
         if (store.exists(path)) {
-            return CompactionCheckpoint.decode(AtomicFileIo.read(store, path));
+            return CompactionCheckpoint.decode(AtomicFileIo.readOrEmpty(store, path));
         }
         boolean wasCompacted = store.exists(directory + "/" + TOMBSTONE_HORIZON);
         return wasCompacted ? Optional.empty() : Optional.of(CompactionCheckpoint.NOTHING);

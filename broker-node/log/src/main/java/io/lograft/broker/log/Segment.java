@@ -2,6 +2,7 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.IntactBatchFinder.Boundary;
 import io.lograft.broker.log.damage.DamagePlaceholder;
+import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.retention.SegmentRetentionInfo;
@@ -257,7 +258,7 @@ final class Segment {
     boolean resumeBehind(SegmentSummary summary) throws IOException {
         return summary.baseOffset() == baseOffset
                 && log.sizeBytes() >= summary.sizeBytes()
-                && indexes.cutBehind(summary)
+                && succeeds(() -> indexes.cutBehind(summary))
                 && take(summary);
     }
 
@@ -299,10 +300,12 @@ final class Segment {
         deleteAborts();
         aborts = aborts.below(offset);
         areAbortsUnwritten = aborts.count() > 0;
-        if (damage.isEmpty()) {
-            indexes.truncateTo(offset);
-        }
-        if (!damage.isEmpty() || !resume(end.position(), offset, indexIntervalBytes) || nextOffset != offset) {
+        boolean isResumed = damage.isEmpty()
+                && succeeds(() -> {
+                    indexes.truncateTo(offset);
+                    return resume(end.position(), offset, indexIntervalBytes);
+                });
+        if (!isResumed || nextOffset != offset) {
             rescanBelow(offset, end, indexIntervalBytes, epochs);
         }
         truncateTrailingBytes();
@@ -351,12 +354,29 @@ final class Segment {
     boolean loadIndexed(long nowMs, int indexIntervalBytes) throws IOException {
         long fileBytes = log.sizeBytes();
         if (fileBytes > Integer.MAX_VALUE
-                || !indexes.looksWhole()
-                || !resume(fileBytes, MAX_OFFSET, indexIntervalBytes)) {
+                || !succeeds(() -> indexes.looksWhole() && resume(fileBytes, MAX_OFFSET, indexIntervalBytes))) {
             return false;
         }
         firstAppendMs = firstTimestamp(nowMs);
         return true;
+    }
+
+    /** A use of the indexes that saves a scan of the segment. It returns false if the files do not fit each other. */
+    private interface Shortcut {
+        boolean take() throws IOException;
+    }
+
+    /** Takes a shortcut. It also fails if a file is cut or unreadable, which the scan can cope with. */
+    private static boolean succeeds(Shortcut shortcut) throws IOException {
+        try {
+            return shortcut.take();
+        } catch (IOException failed) {
+            if (failed instanceof CorruptLogException
+                    || DiskFault.unreadableFile(failed).isPresent()) {
+                return false;
+            }
+            throw failed;
+        }
     }
 
     /** Takes the state from the last index entries, and then notes the batches that follow, up to an offset. */
@@ -389,7 +409,7 @@ final class Segment {
 
     /** The first batch's own time, which stands for the time of its append after a restart. */
     private long firstTimestamp(long nowMs) throws IOException {
-        SegmentBatchScanner scanner = new SegmentBatchScanner(log, 0, sizeBytes, baseOffset);
+        SegmentBatchScanner scanner = new BadSectorReader(log).scanner(0, sizeBytes, baseOffset);
         if (!scanner.nextHeader()) {
             return -1;
         }

@@ -64,8 +64,16 @@ public final class SegmentVerificationResult {
     public boolean needsRebuild(long logStartOffset) throws IOException {
         return isKnownDamageGone
                 || ranges().stream().anyMatch(range -> range.endOffset() <= logStartOffset)
-                || !segment.offsets().isReadable()
-                || !segment.times().isReadable();
+                || hasUnreadableIndex();
+    }
+
+    /** Returns true if this verification has reached the end of a segment whose index is cut or unreadable. */
+    public boolean endsSegmentWithUnreadableIndex() throws IOException {
+        return nextOffset == segment.nextOffset() && hasUnreadableIndex();
+    }
+
+    private boolean hasUnreadableIndex() throws IOException {
+        return !segment.offsets().isReadable() || !segment.times().isReadable();
     }
 
     List<SegmentDamage> damage() {

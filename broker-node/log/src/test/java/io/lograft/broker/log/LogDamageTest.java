@@ -179,6 +179,31 @@ final class LogDamageTest {
         assertRepairs("all deleted");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void unreadableSideFilesCostNoRecord(Moment moment) throws IOException {
+        for (String suffix : List.of("index", ".snapshot", "-checkpoint", "(index|snapshot)", "(00.log|snapshot)")) {
+            damage(moment, () -> {
+                for (String name : store.list(LogHarness.NAME.toString())) {
+                    if (name.matches(".*" + suffix)) {
+                        store.failReads(LogHarness.NAME + "/" + name);
+                    }
+                }
+            });
+            assertRepairs(suffix);
+        }
+    }
+
+    @Test
+    void missingIndexesDoNotKeepTheirSegmentFromLeavingTheLog() throws IOException {
+        damage(Moment.RUNNING, () -> store.delete(segment(0).replace(".log", ".timeindex")));
+
+        harness.log.advanceLogStart(peer.segments().get(1).baseOffset());
+        harness.checkpoint(END);
+
+        assertThat(store.exists(segment(0))).isFalse();
+    }
+
     @Test
     void aLogWhoseEndWasCutAfterAKillDoesNotOpen() {
         assertThatThrownBy(() -> damage(

@@ -113,6 +113,9 @@ public final class LogDirectoryScrubber {
                     replica.log().damage().verify(point.offset(), VerifyReplicaHandler.STEP_BYTES);
             verifiedBytes.addAndGet(run.sizeBytes());
             run.ranges().forEach(range -> repairer.suspect(replica, range.startOffset()));
+            if (run.endsSegmentWithUnreadableIndex()) {
+                repairer.suspect(replica, run.nextOffset() - 1);
+            }
             core.verified(run.nextOffset(), replica.log().logEndOffset());
             return run.sizeBytes();
         } catch (IOException failed) {

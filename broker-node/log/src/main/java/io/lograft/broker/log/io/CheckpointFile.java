@@ -23,7 +23,7 @@ public final class CheckpointFile {
         if (!store.exists(path)) {
             return Optional.empty();
         }
-        return parse(new String(AtomicFileIo.read(store, path), StandardCharsets.UTF_8));
+        return parse(new String(AtomicFileIo.readOrEmpty(store, path), StandardCharsets.UTF_8));
     }
 
     /** Replaces the file durably and in one step. */
