@@ -174,6 +174,10 @@ final class ReplicaRepairer {
                             later(context.rate().pauseMs(response.getSizeBytes()), stepEnded);
                         },
                         core::peerVerificationFailed);
+            case RepairStep.TransferLeadership() -> {
+                replica.transferLeadership("it has damage that only a refill can repair");
+                stepEnded.run();
+            }
             case RepairStep.Refill() -> {
                 damage.ranges().stream()
                         .findFirst()
@@ -196,11 +200,20 @@ final class ReplicaRepairer {
                 },
                 recorded -> {
                     if (needsRebuild) {
-                        withRebuild(offset, this::finishRebuild);
+                        withRebuild(offset, this::rebuildWithoutSource);
                     } else {
                         stepEnded.run();
                     }
                 });
+    }
+
+    /** A failure here must not keep the search from this segment, because a source may have what cannot be read. */
+    private void rebuildWithoutSource() {
+        try {
+            finishRebuild();
+        } catch (IOException failed) {
+            abandonRebuild(failed);
+        }
     }
 
     private void fill(long offset, RepairSource source, RepairBatches copy) {
@@ -243,11 +256,15 @@ final class ReplicaRepairer {
         try {
             write.run();
         } catch (IOException failed) {
-            LOG.warn("{}: the damaged segment cannot be rebuilt now: {}", replica.name(), DiskFault.describe(failed));
             core.rebuildFailed(rebuild.endOffset());
-            discardRebuild();
-            stepEnded.run();
+            abandonRebuild(failed);
         }
+    }
+
+    private void abandonRebuild(IOException cause) {
+        LOG.warn("{}: the damaged segment cannot be rebuilt now: {}", replica.name(), DiskFault.describe(cause));
+        discardRebuild();
+        stepEnded.run();
     }
 
     private void finishRebuild() throws IOException {

@@ -36,6 +36,9 @@ public sealed interface RepairStep {
     /** Report the replica as lost, so that it is copied again. */
     record Refill() implements RepairStep {}
 
+    /** If this replica leads, let another one lead. */
+    record TransferLeadership() implements RepairStep {}
+
     /** Asks a broker for its kept copies, each of which then is a source of its own. */
     record ListKeptCopies(RepairSource.KeptCopies source) implements RepairStep {}
 }

@@ -118,6 +118,14 @@ public final class ReplicaRepairCore {
         if (!now.equals(conditions)) {
             backoffMs = 0;
         }
+        if (conditions != null
+                && search.hasUnusableCopy()
+                && !conditions.sources().standIns().isEmpty()
+                && now.sources().standIns().isEmpty()) {
+            // The peer that has left may be refilling. Two damaged replicas would copy each other in turn for ever,
+            // while a third is whole.
+            due.add(new RepairStep.TransferLeadership());
+        }
         conditions = now;
         phase = Phase.SEARCHING;
         searchesForGiveUp = isGiveUpRequested;

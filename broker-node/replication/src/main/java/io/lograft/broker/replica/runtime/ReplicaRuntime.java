@@ -548,6 +548,15 @@ public final class ReplicaRuntime {
         }
     }
 
+    /** Asks the controller for another leader, if this replica leads. Any thread. */
+    public void transferLeadership(String reason) {
+        context.loop()
+                .execute(() -> replica.configuration()
+                        .filter(known -> leadsIn(known.leaderEpoch()))
+                        .ifPresent(known -> sendToController(
+                                new ReplicaEffect.RequestLeadershipTransfer(known.leaderEpoch(), reason))));
+    }
+
     /** Returns true if the disk recently had no room for batches from the current leader. Any thread may call this. */
     public boolean isCopyingStalled() {
         return logEffects.isCopyingStalled();

@@ -87,6 +87,7 @@ final class ReplicaRepairCoreTest {
         verifyHalf();
         core.peerVerified(200, 200);
         sources = new RepairSources(List.of(FIRST), List.of(), List.of(), true);
+        assertThat(next()).contains(new RepairStep.TransferLeadership());
         failToRebuild();
         assertThat(next()).isEmpty();
     }
