@@ -44,13 +44,18 @@ public final class DamagedLogQuarantine {
 
     /** Renames a log's directory durably, and returns its new name. One that was set aside before stays too, as it may have more records. */
     String add(TopicPartition name, TopicId topic, Reason reason) throws IOException {
+        return adopt(name.toString(), name, topic, reason);
+    }
+
+    /** Sets the directory aside as a log of this partition, durably, and returns its new name. */
+    String adopt(String directory, TopicPartition name, TopicId topic, Reason reason) throws IOException {
         String suffix = reason == Reason.DAMAGED ? SUFFIX : REMOVED_SUFFIX;
         String rest = "-" + name.partition() + "." + topic;
         String renamed = DirectoryNameTruncator.of(name.topic(), rest + suffix);
         for (int i = 1; store.exists(renamed); i++) {
             renamed = DirectoryNameTruncator.of(name.topic(), rest + "." + i + suffix);
         }
-        store.rename(name.toString(), renamed);
+        store.rename(directory, renamed);
         store.syncDirectory("");
         return renamed;
     }

@@ -159,6 +159,18 @@ public final class LogDamage {
                         List.of(batch), BatchHeader.read(batch, 0).nextOffset(), batch.remaining()));
     }
 
+    /**
+     * Links all segments into the {@link DamagedLogQuarantine}, before the log is emptied and copied again from a leader that may be
+     * damaged. Returns false without room or links. It also does if the partition has a log there already, so that repeated attempts keep only one.
+     */
+    public boolean setAsideSegments() throws IOException {
+        return new TruncatedLogArchive(contents.files().store())
+                .setAsideLinks(
+                        name,
+                        new PartitionFiles.Metadata(topicId, contents.view().flushMode()),
+                        contents.segments());
+    }
+
     // ---- repairing
 
     /** Begins to rebuild the segment with this offset. If that is the active one, it is closed, and needs a flush. */

@@ -4,6 +4,7 @@ import io.lograft.broker.log.io.DirectoryNameTruncator;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -118,6 +119,35 @@ public final class TruncatedLogArchive {
         unfinished.writeFirstMetadata(metadata);
         store.syncDirectory(unfinished.directory());
         adopt(unfinished.directory(), name, metadata.topicId());
+    }
+
+    /** See {@link LogDamage#setAsideSegments}. */
+    boolean setAsideLinks(TopicPartition name, PartitionFiles.Metadata metadata, List<Segment> segments)
+            throws IOException {
+        DamagedLogQuarantine quarantine = new DamagedLogQuarantine(store);
+        if (quarantine.list().containsValue(new PartitionId(metadata.topicId(), name.partition()))) {
+            return false;
+        }
+        PartitionFiles unfinished = unfinished(name, metadata);
+        try {
+            store.createDirectory(unfinished.directory());
+            boolean hasLinks = false;
+            for (Segment segment : segments) {
+                hasLinks |= store.link(
+                        segment.log().path(), unfinished.path(segment.baseOffset(), PartitionFiles.LOG_SUFFIX));
+            }
+            if (hasLinks) {
+                unfinished.writeFirstMetadata(metadata);
+                store.syncDirectory(unfinished.directory());
+                quarantine.adopt(unfinished.directory(), name, metadata.topicId(), DamagedLogQuarantine.Reason.DAMAGED);
+            } else {
+                delete(unfinished.directory());
+            }
+            return hasLinks;
+        } catch (DiskFullException full) {
+            delete(unfinished.directory());
+            return false;
+        }
     }
 
     /** Returns the directory in which an archive is written, after deleting any leftover of that name. */

@@ -58,6 +58,18 @@ final class DamagedLogTracker {
         partitions.addAll(folders.values());
     }
 
+    /** Finds the logs that running replicas have set aside, and then runs a task on the storage thread. Any thread. */
+    void findAgain(Runnable found) {
+        storage.execute(() -> {
+            try {
+                find();
+                found.run();
+            } catch (IOException failed) {
+                report(failed);
+            }
+        });
+    }
+
     /** Returns the partition of each log that is set aside, by folder. Any thread. */
     Map<String, PartitionId> folders() {
         return Collections.unmodifiableMap(folders);

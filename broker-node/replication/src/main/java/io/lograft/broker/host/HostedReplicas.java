@@ -200,6 +200,14 @@ public final class HostedReplicas implements ReplicaAssignmentListener {
             public void stillDamaged(PartitionId id) {
                 repairs.stillDamaged(directory, id);
             }
+
+            @Override
+            public void logSetAside() {
+                loop.execute(() -> hosts.find(directory)
+                        .ifPresent(host -> host.replicas()
+                                .setAsideLogs()
+                                .findAgain(() -> loop.execute(repairs::reviewSetAsideLogs))));
+            }
         };
     }
 

@@ -194,6 +194,12 @@ final class LogEffectExecutor {
     }
 
     private void startOver(ReplicaEffect.StartOverAt start, List<ProducerStates.Entry> producers) throws IOException {
+        boolean dropsRetainedRecords = Math.max(start.offset(), log.logStartOffset()) < log.logEndOffset();
+        if (dropsRetainedRecords
+                && start.tombstonesGoneBelow() > 0
+                && log.damage().setAsideSegments()) {
+            dependencies.failures().logSetAside();
+        }
         log.startOver(start.offset(), start.tombstonesGoneBelow(), producers);
         LOG.info("{}: the log starts over at {}", partition.name(), start.offset());
         partition.loopContext().logStartMoved(partition.id());
