@@ -127,6 +127,8 @@ class ScrubScenarioTest {
             Set<RepairService> services = new HashSet<>();
             collect(services);
             cluster.run();
+            // Under some mixes of faults, no process has lived long enough for a pass.
+            pass(2_000);
 
             assertThat(services)
                     .as("seed %d", seed)
@@ -136,6 +138,7 @@ class ScrubScenarioTest {
             assertThat(services.stream()
                             .flatMap(service -> service.scrubs().stream())
                             .anyMatch(scrub -> scrub.verifiedBytes() > 0))
+                    .as("seed %d has scrubbed", seed)
                     .isEqualTo(cluster.quorum().image().supports(Feature.SCRUB));
         }
     }

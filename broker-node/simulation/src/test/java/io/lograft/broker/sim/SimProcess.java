@@ -283,7 +283,7 @@ public final class SimProcess implements SimThreads.Processor {
     }
 
     /** Drains for so long at most, closes the logs, and ends. */
-    void stop(long patienceMs) {
+    public void stop(long patienceMs) {
         if (isStopping) {
             return;
         }

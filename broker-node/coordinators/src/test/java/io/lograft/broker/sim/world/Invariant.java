@@ -115,6 +115,16 @@ public enum Invariant {
     /** A broker that is well again loses its verdicts. */
     VERDICTS_END,
 
+    // ---- damaged files
+    /** A broker never destroys the last intact copy of a record. */
+    LAST_COPY_KEPT,
+    /** Each record with an intact copy is read again without an operator, and all replicas become whole. */
+    DAMAGE_HEALS,
+    /** A reader passes a damaged record only after an operator has given up that very record. */
+    DAMAGE_NOT_SKIPPED,
+    /** A range without an intact copy stops neither writes nor a new replica. */
+    LOSS_STOPS_NOTHING,
+
     // ---- restores
     /** A restore brings back each topic of the backup, and each partition up to its last upload. */
     UPLOADS_RESTORED,
