@@ -10,6 +10,7 @@ import io.lograft.broker.log.compact.CompactionTransactionState;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.BatchRewriteSizeLimit;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
@@ -84,6 +85,7 @@ public final class Compaction {
             PartitionFiles files,
             LogConfig config,
             List<Source> sources,
+            EpochHistory epochs,
             CompactionPolicy.Plan plan,
             CompactionTransactionState transactions,
             long nowMs) {
@@ -322,6 +324,7 @@ public final class Compaction {
     private void copy(SegmentView view, BatchCleaner cleaner, Writer writer) throws IOException {
         SegmentBatchScanner scanner = new SegmentBatchScanner(view.log(), 0, view.sizeBytes(), view.baseOffset());
         while (!isAborted && scanner.nextVerified()) {
+            LogReader.requireEpoch(input.epochs(), scanner.header(), view.log().path(), scanner.position());
             ByteBuffer bytes = scanner.bytes();
             cleaner.clean(scanner.header(), bytes, writer);
             read(scanner.header().sizeBytes());

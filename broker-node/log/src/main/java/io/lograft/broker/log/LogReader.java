@@ -5,6 +5,7 @@ import io.lograft.broker.log.cache.SegmentReadCache;
 import io.lograft.broker.log.damage.DamagedRange;
 import io.lograft.broker.log.damage.ProducerStateGap;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.StoredBatchChecks;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
@@ -197,25 +198,25 @@ final class LogReader {
             throw new CorruptLogException(file.path(), position, first.baseOffset(), damage);
         }
         // The batches before any damage are served, and the reader's next read reports it.
-        requireEpoch(view, headers.getFirst(), file.path(), position);
-        List<BatchHeader> intact =
-                headers.stream().takeWhile(header -> hasItsEpoch(view, header)).toList();
+        requireEpoch(view.epochs(), headers.getFirst(), file.path(), position);
+        List<BatchHeader> intact = headers.stream()
+                .takeWhile(header -> hasItsEpoch(view.epochs(), header))
+                .toList();
         bytes.limit(StoredBatchChecks.sizeBytes(intact));
         return new CachedBatchRange(first.baseOffset(), intact.getLast().nextOffset(), bytes);
     }
 
-    private static void requireEpoch(LogView view, BatchHeader header, String path, long position)
+    static void requireEpoch(EpochHistory epochs, BatchHeader header, String path, long position)
             throws CorruptLogException {
-        if (!hasItsEpoch(view, header)) {
-            String reason = "leader epoch " + header.leaderEpoch() + ", not "
-                    + view.epochs().epochAt(header.lastOffset());
+        if (!hasItsEpoch(epochs, header)) {
+            String reason = "leader epoch " + header.leaderEpoch() + ", not " + epochs.epochAt(header.lastOffset());
             throw new CorruptLogException(path, position, header.baseOffset(), reason);
         }
     }
 
     /** The format's checksum does not cover the leader epoch, but the history of epochs has the expected value. */
-    private static boolean hasItsEpoch(LogView view, BatchHeader header) {
-        int known = view.epochs().epochAt(header.lastOffset());
+    private static boolean hasItsEpoch(EpochHistory epochs, BatchHeader header) {
+        int known = epochs.epochAt(header.lastOffset());
         return known < 0 || known == header.leaderEpoch();
     }
 }

@@ -115,7 +115,8 @@ final class LogSegmentMaintenance {
                 compactions.checkpoint().tombstonesGoneBelow(),
                 markersNeededFrom.getAsLong());
         return new Compaction(
-                new Compaction.Input(files, contents.config(), sources, plan, transactions, nowMs), context);
+                new Compaction.Input(files, contents.config(), sources, contents.epochs(), plan, transactions, nowMs),
+                context);
     }
 
     void keepMarkersFrom(LongSupplier offset) {
