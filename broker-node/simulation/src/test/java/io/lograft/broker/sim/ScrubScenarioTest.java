@@ -121,26 +121,33 @@ class ScrubScenarioTest {
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "COMPACTED", "TIERED"})
     void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
+        int scrubbedRuns = 0;
         for (long seed = 1; seed <= 6; seed++) {
             cluster = new SimCluster(seed, workload, Mutation.NONE, false);
             cluster.scrub(FAST);
             Set<RepairService> services = new HashSet<>();
             collect(services);
             cluster.run();
-            // Under some mixes of faults, no process has lived long enough for a pass.
-            pass(2_000);
 
             assertThat(services)
                     .as("seed %d", seed)
                     .flatMap(RepairService::repairers)
                     .allMatch(repairer -> repairer.findings() == 0);
 
-            assertThat(services.stream()
-                            .flatMap(service -> service.scrubs().stream())
-                            .anyMatch(scrub -> scrub.verifiedBytes() > 0))
-                    .as("seed %d has scrubbed", seed)
-                    .isEqualTo(cluster.quorum().image().supports(Feature.SCRUB));
+            if (services.stream()
+                    .flatMap(service -> service.scrubs().stream())
+                    .anyMatch(scrub -> scrub.verifiedBytes() > 0)) {
+                assertThat(cluster.quorum().image().supports(Feature.SCRUB)).isTrue();
+                scrubbedRuns++;
+            } else if (cluster.quorum().image().supports(Feature.SCRUB)) {
+                // The faults may leave no time for a pass before the topic is replaced by an empty one.
+                assertThat(cluster.userPartitions())
+                        .as("seed %d", seed)
+                        .allMatch(partition -> cluster.checker().committedEnd(partition)
+                                == cluster.checker().logStart(partition));
+            }
         }
+        assertThat(scrubbedRuns).isGreaterThan(3);
     }
 
     private void collect(Set<RepairService> services) {
