@@ -7,6 +7,7 @@ public final class DamagedRangeException extends CorruptLogException {
     private static final long serialVersionUID = 1L;
 
     private final long endOffset;
+    private final boolean isUnavailable;
 
     DamagedRangeException(LogView view, DamagedRange range, String consequence) {
         super(
@@ -18,9 +19,15 @@ public final class DamagedRangeException extends CorruptLogException {
                 0,
                 range.startOffset());
         this.endOffset = range.endOffset();
+        this.isUnavailable = view.damage().unavailableFrom(range.startOffset()).isPresent();
     }
 
     public DamagedRange range() {
         return new DamagedRange(offset(), endOffset);
+    }
+
+    /** Returns true if no other copy of the range has been found, so that waiting is unlikely to help. */
+    public boolean isUnavailable() {
+        return isUnavailable;
     }
 }

@@ -149,7 +149,7 @@ final class LogReader {
                 memory.load(origin, wanted, target -> readVerified(view, segment.log(), first, target, end)));
     }
 
-    private static void requireNoKnownDamage(LogView view, long offset) throws DamagedRangeException {
+    static void requireNoKnownDamage(LogView view, long offset) throws DamagedRangeException {
         if (!view.damage().isEmpty()) {
             for (DamagedRange range : view.damage().from(view.logStartOffset())) {
                 if (range.contains(offset)) {

@@ -34,7 +34,13 @@ final class LogTimestampSearch {
     /** The first record below the end and not below the log start with this timestamp or a later one. */
     static Optional<OffsetAndTime> find(LogView view, long timestampMs, long endOffsetExclusive) throws IOException {
         LogTimestampSearch search = new LogTimestampSearch(view, endOffsetExclusive);
-        Optional<OffsetAndTime> found = search.first(timestampMs);
+        Optional<OffsetAndTime> found;
+        try {
+            found = search.first(timestampMs);
+        } catch (CorruptLogException damage) {
+            LogReader.requireNoKnownDamage(view, damage.offset());
+            throw damage;
+        }
         search.requireNoDamageBefore(found.map(OffsetAndTime::offset).orElse(search.end));
         return found;
     }
@@ -43,7 +49,12 @@ final class LogTimestampSearch {
     static Optional<OffsetAndTime> findGreatest(LogView view, long endOffsetExclusive) throws IOException {
         LogTimestampSearch search = new LogTimestampSearch(view, endOffsetExclusive);
         search.requireNoDamageBefore(search.end);
-        return search.greatest();
+        try {
+            return search.greatest();
+        } catch (CorruptLogException damage) {
+            LogReader.requireNoKnownDamage(view, damage.offset());
+            throw damage;
+        }
     }
 
     /**
