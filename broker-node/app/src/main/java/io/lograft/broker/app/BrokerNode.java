@@ -285,7 +285,7 @@ public final class BrokerNode implements AutoCloseable {
                 fatal);
         balance = new BalancerWiring(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
         insight = new MonitoringWiring(
-                serviceParts, partitions, coordinators, security, member.repairs(), metrics, fatal);
+                serviceParts, partitions, coordinators, security, schemas, member.repairs(), metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccessPolicy(
                         config.operations().hasConsole(),

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.lograft.broker.access.BrokerAuthorizer;
 import io.lograft.broker.api.offsets.GrpcListOffsetsHandler;
 import io.lograft.broker.api.operations.DiagnosticsServiceApi;
+import io.lograft.broker.api.operations.GiveUpRangeHandler;
 import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LagOffsetFetcher;
 import io.lograft.broker.api.operations.OperationsServiceApi;
@@ -76,6 +77,7 @@ final class MonitoringWiring implements AutoCloseable {
             ProduceAndFetchServices partitions,
             CoordinatorServices coordinators,
             SecurityWiring security,
+            SchemaRegistryWiring schemas,
             RepairService repairs,
             MicrometerMetrics metrics,
             Consumer<Throwable> fatal) {
@@ -98,6 +100,7 @@ final class MonitoringWiring implements AutoCloseable {
                 parts.clientCommands(),
                 security::upgradeBlockedReason,
                 peers,
+                new GiveUpRangeHandler(state, repairs, schemas::skipIdsOfDamagedRecords, peers, eventLog),
                 worker);
         authorizer = security.authorizer();
         BrokerDiagnosticsCollector report = new BrokerDiagnosticsCollector(

@@ -38,7 +38,15 @@ public final class RepairService implements HostedReplicas.Repairs {
             LogDirectoryControllerLink controller, EventLoop loop, LogDirectoryRegistry hosts, PeerCalls peers) {}
 
     /** A range that is damaged in this broker's replica. It is unavailable if no other copy of it has been found. */
-    public record Damage(PartitionId id, DamagedRange range, boolean isUnavailable) {}
+    public record Damage(PartitionId id, DamagedRange range, boolean isUnavailable) {
+        public long startOffset() {
+            return range.startOffset();
+        }
+
+        public long endOffset() {
+            return range.endOffset();
+        }
+    }
 
     private final LogDirectoryRegistry hosts;
     private final Map<DirectoryId, LogDirectoryRepairer> repairers = new LinkedHashMap<>();

@@ -37,6 +37,8 @@ import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
 import io.lograft.proto.v1.DescribeSettingsResponse;
+import io.lograft.proto.v1.GiveUpRangeRequest;
+import io.lograft.proto.v1.GiveUpRangeResponse;
 import io.lograft.proto.v1.LeaderLoad;
 import io.lograft.proto.v1.ListEventsRequest;
 import io.lograft.proto.v1.ListEventsResponse;
@@ -78,6 +80,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     private final MetadataCommandSubmitter controller;
     private final Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason;
     private final PeerCalls peers;
+    private final GiveUpRangeHandler ranges;
     private final Executor worker;
     private final long startedMs = System.currentTimeMillis();
 
@@ -87,12 +90,14 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
             MetadataCommandSubmitter controller,
             Supplier<CompletableFuture<Optional<String>>> upgradeBlockedReason,
             PeerCalls peers,
+            GiveUpRangeHandler ranges,
             Executor worker) {
         this.local = local;
         this.state = local.state();
         this.controller = controller;
         this.upgradeBlockedReason = upgradeBlockedReason;
         this.peers = peers;
+        this.ranges = ranges;
         this.worker = worker;
     }
 
@@ -162,8 +167,9 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                                 .setTopic(topic.name())
                                 .setPartition(place.id().partition())
                                 .setBrokerId(state.self().value())
-                                .setOffset(place.range().startOffset())
-                                .setEndOffset(place.range().endOffset())
+                                .setOffset(place.startOffset())
+                                .setEndOffset(place.endOffset())
+                                .setUnavailable(place.isUnavailable())
                                 .build()))
                 .limit(DAMAGED_REPLICAS_MAX)
                 .toList();
@@ -295,5 +301,10 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                         .setAllowed(one.allowed())
                         .setFound(one.found())));
         return response.build();
+    }
+
+    @Override
+    public void giveUpRange(GiveUpRangeRequest request, StreamObserver<GiveUpRangeResponse> client) {
+        GrpcUnaryResponder.serve(client, () -> ranges.handle(request));
     }
 }

@@ -27,7 +27,17 @@ public record GiveUpRequest(DamagedRange range, Mode mode) {
      * @param doubtful the sources that may still have the records
      * @param aborted the transactions that began before the range, and count as aborted because their outcome is unknown
      */
-    public record Result(List<RepairSource> doubtful, List<PartitionProducerStatus> aborted) {}
+    public record Result(List<RepairSource> doubtful, List<PartitionProducerStatus> aborted) {
+        /** Returns the first offset of each aborted transaction. */
+        public List<Long> abortedOffsets() {
+            return aborted.stream().map(PartitionProducerStatus::openOffset).toList();
+        }
+    }
+
+    /** Creates a request for the offsets from {@code startOffset} to below {@code endOffset}. */
+    public GiveUpRequest(long startOffset, long endOffset, Mode mode) {
+        this(new DamagedRange(startOffset, endOffset), mode);
+    }
 
     /**
      * Returns why the request is refused, if it is.
