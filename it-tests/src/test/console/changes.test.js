@@ -138,16 +138,17 @@ test("a user is created, and gets a role, a password and a block", async () => {
 });
 
 test("an ACL is created and deleted", async () => {
-  const acl = { principal: USER, permission: "deny", operation: "write", resource: `group:${MARKUP}*` };
+  const acl = { principal: USER, permission: "deny", operation: "read", resource: `group:${MARKUP}*` };
   await begin("acls", "Create ACL", "create-acl", acl);
   await refused({ ...acl, resource: `${MARKUP}:x` }, "is not a valid type of resource");
   await refused({ ...acl, host: MARKUP }, "is not an IP address");
+  await refused({ ...acl, operation: "write", host: "127.0.0.9" }, "can never match");
   await submit({ ...acl, host: "127.0.0.9" });
-  await row(`User:${USER} deny write group:${MARKUP}* 127.0.0.9`);
-  const title = `Delete ACL: deny User:${USER} to write group:${MARKUP}*`;
+  await row(`User:${USER} deny read group:${MARKUP}* 127.0.0.9`);
+  const title = `Delete ACL: deny User:${USER} to read group:${MARKUP}*`;
   await begin("acls", title, "delete-acl", { id: await idOf("acls", "deny") });
   await submit();
-  await gone("deny write");
+  await gone("deny read");
 });
 
 test("a quota is set and deleted", async () => {
